@@ -14,9 +14,10 @@ export interface FileBudget {
 export const REAL_TIME_BUDGET: Readonly<Record<string, FileBudget>> = {
   // They follow the pages of the manual, or check files that rarely change. Three run side by side.
   "e2e/process/*-guide.test.ts": { minutes: 5 },
-  "e2e/process/{argocd-health,http-route,npm-install,systemd-unit,vault-failover}.test.ts": {
+  "e2e/process/{argocd-health,http-route,npm-install,vault-failover}.test.ts": {
     minutes: 5,
   },
+  "e2e/image/systemd.test.ts": { minutes: 3 },
   // The logic of each has tests on the fake API server. Three run side by side.
   "e2e/cluster/{deletion,drift,groups,invalid-specs,keys,recovery}.test.ts": { minutes: 10 },
   // A mutant whose tests time out counts as killed, so this must not run at a low priority.
@@ -26,6 +27,7 @@ export const REAL_TIME_BUDGET: Readonly<Record<string, FileBudget>> = {
   "e2e/release/exactly-once.test.ts": { minutes: 5, share: 0.1 },
   "e2e/release/faults.test.ts": { minutes: 8, share: 0.1 },
   "e2e/release/fuzz.test.ts": { minutes: 2, share: 0.1 },
+  "e2e/release/planted-builds.test.ts": { minutes: 9 },
   // Clusters of their own. Their minutes include the creation of the cluster.
   "e2e/release/alerts.test.ts": { minutes: 20, share: 0.2 },
   "e2e/release/chaos-mesh.test.ts": { minutes: 15 },

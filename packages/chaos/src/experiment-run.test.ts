@@ -25,7 +25,7 @@ async function run(input: Partial<ExperimentInput>, mischief: Mischief = {}, sto
   const seen = await runExperiment({ spec, network, clock, stop: stop.signal, say });
   over.abort();
   await stopping;
-  return { seen, verdict: judge(spec, seen), log: network.log, said };
+  return { seen, verdict: judge(spec, seen), log: network.log, rates: network.rates, said };
 }
 
 describe("an experiment", () => {
@@ -38,6 +38,38 @@ describe("an experiment", () => {
       { before: "1 of 1", during: "0 of 1", after: "1 of 1", hasBitten: true, isCleared: true },
     ]);
     expect((step?.endedAtMs ?? 0) - (step?.startedAtMs ?? 0)).toBe(20_000);
+  });
+
+  it("passes a step without faults, also if it makes a change", async () => {
+    const steps = [
+      { name: "quiet", for: "20s", faults: [] },
+      { name: "roll", for: "1m", change: "Rollout" as const, faults: [] },
+    ];
+    const { seen, verdict, log, said } = await run({ steps });
+    expect(verdict).toMatchObject({ outcome: "Passed", reasons: [] });
+    expect(log).toEqual(["+ Rollout", "- Rollout"]);
+    expect(said).toContain("quiet: 20s without faults");
+    expect(seen.steps.map(({ oneWayMs }) => oneWayMs)).toEqual([0, 0]);
+  });
+
+  it("funds the highest rate, and returns to the experiment's rate after each step", async () => {
+    const at = (ratePerSecond: number) => ({
+      name: `at-${ratePerSecond}`,
+      for: "5s",
+      faults: [],
+      load: { ratePerSecond },
+    });
+    const { rates } = await run({ load: { ratePerSecond: 10 }, steps: [at(300), CRASH, at(5)] });
+    expect(rates).toEqual([300, 300, 10, 5, 10]);
+  });
+
+  it("blames only the member that is away at a short limit, and names the step", async () => {
+    const faults = [{ target: { members: ["node-2"] }, process: { action: "Kill" as const } }];
+    const input = { steps: [{ ...CRASH, faults }], recovery: { within: "1s" } };
+    const { verdict } = await run(input, { staysAway: true });
+    expect(verdict.reasons[0]).toBe(
+      "CatchUp: node-2 did not come back (in step crash), allowed 1s",
+    );
   });
 
   it("waits between two hits until all are back", async () => {
@@ -140,7 +172,7 @@ describe("an experiment", () => {
 
   it("names the time that it has waited for a member", async () => {
     const { verdict } = await run({ recovery: { within: "5s" } }, { staysAway: true });
-    expect(verdict.reasons[0]).toMatch(/did not come back, allowed 5s$/);
+    expect(verdict.reasons[0]).toMatch(/did not come back \(in step crash\), allowed 5s$/);
   });
 
   it("is inconclusive where the faults did nothing", async () => {
@@ -152,7 +184,9 @@ describe("an experiment", () => {
   it("is no success where a member stays away, and goes no further", async () => {
     const { verdict, log } = await run({ steps: [{ ...CRASH, repeat: 2 }] }, { staysAway: true });
     expect(verdict.outcome).toBe("Failed");
-    expect(verdict.reasons[0]).toMatch(/^CatchUp: node-\d did not come back, allowed 1m$/);
+    expect(verdict.reasons[0]).toMatch(
+      /^CatchUp: node-\d did not come back \(in step crash\), allowed 1m$/,
+    );
     expect(log).toHaveLength(2);
   });
 

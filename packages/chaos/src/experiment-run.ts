@@ -11,6 +11,7 @@ import type { ChaosNetwork, RunClock, RunningLoad } from "./chaos-network.ts";
 import { alertWaitMsOf } from "./plan/alerts.ts";
 import { aChange } from "./plan/changes.ts";
 import { checkedHits, checkPlan } from "./plan/check-plan.ts";
+import { rateText } from "./plan/describe.ts";
 import {
   absenceOf,
   type ExperimentSpec,
@@ -23,6 +24,7 @@ import { downBy, type Hit, type Prediction, predict, targetsOf } from "./plan/pr
 import { observeMsOf, type StageName } from "./plan/upgrade.ts";
 import { RoundWatch } from "./round-watch.ts";
 import { UpgradeRun } from "./upgrade-run.ts";
+import { beginUsage, type EndUsage } from "./usage.ts";
 import type {
   AlertFacts,
   Injection,
@@ -31,6 +33,7 @@ import type {
   SeenSoFar,
   StepFacts,
 } from "./verdict/observations.ts";
+import type { Usage } from "./verdict/period.ts";
 import { injectionOf, unprovedInjection } from "./verdict/proof.ts";
 import type { Reading } from "./verdict/reading.ts";
 import { unreadBlocksOf } from "./verdict/unread-blocks.ts";
@@ -41,6 +44,8 @@ const POLL_MS = 50;
 const CLEARED_WITHIN_MS = 20_000;
 /** Twice a node's maximum redial backoff. */
 const LINKED_WITHIN_MS = 20_000;
+/** It takes four new blocks to prove that a member signs, and an idle chain makes about one a second. */
+const WITNESSED_WITHIN_MS = 10_000;
 const REMEASURE_MS = 1_000;
 const BASELINE_ATTEMPTS = 5;
 
@@ -61,6 +66,15 @@ const whyStopped = ({ reason }: AbortSignal): string =>
 
 const beginsSlowly = ({ fault }: Hit): boolean =>
   absenceOf(fault) === "PodDelete" || absenceOf(fault) === "Crash";
+
+/** Examples: "10s of faults at node-1", "a Rollout without faults, at 50 payments a second". */
+function stepText({ for: forMs, change, load }: Step, hits: readonly Hit[]): string {
+  const names = targetsOf(hits).map(({ name }) => name);
+  const [what, link] =
+    change === undefined ? [formatDuration(forMs), "of"] : [aChange(change), "under"];
+  const faults = hits.length === 0 ? "without faults" : `${link} faults at ${names.join(", ")}`;
+  return `${what} ${faults}${load === undefined ? "" : `, at ${rateText(load.ratePerSecond)}`}`;
+}
 
 export interface RunOptions {
   readonly spec: ExperimentSpec;
@@ -96,6 +110,7 @@ class ExperimentRun {
   readonly #watcher: Watcher;
   readonly #alerts: AlertWatch | undefined;
   readonly #steps: StepFacts[] = [];
+  #load: RunningLoad | undefined;
   #cutShort: string | undefined;
   #byzantineMembers: readonly Member[] = [];
   /** Faults were injected, and the step has not been recorded yet. */
@@ -113,14 +128,17 @@ class ExperimentRun {
     const watcher = this.#watcher;
     let load: LoadFacts | undefined;
     let alerts: AlertFacts | undefined;
+    let baselineUsage: Usage | undefined;
     this.#options.onStart?.(() => this.#seenSoFar());
     try {
-      const running = await this.#startLoad();
+      this.#load = await this.#startLoad();
       say(`baseline: ${formatDuration(spec.baseline)} without faults`);
+      const endUsage = await this.#beginUsage();
       await this.#sleep(spec.baseline);
+      baselineUsage = await endUsage();
       await this.#allSteps();
       alerts = await this.#settleAlerts();
-      load = await running?.stop(stop.aborted ? 0 : spec.recovery.within);
+      load = await this.#load?.stop(stop.aborted ? 0 : spec.recovery.within);
     } finally {
       await Promise.all([watcher.stop(), this.#alerts?.stop()]);
     }
@@ -130,6 +148,7 @@ class ExperimentRun {
       members: network.members,
       head: watcher.head,
       heights: watcher.heights,
+      baselineUsage,
       steps: this.#steps,
       byzantineMembers: this.#byzantineMembers.map(({ name }) => name),
       crashes: network.crashes(),
@@ -155,8 +174,14 @@ class ExperimentRun {
     const { spec, network, say, stop } = this.#options;
     const { load } = spec;
     if (load === undefined || stop.aborted) return undefined;
-    say(`making coins for ${load.ratePerSecond} payments a second`);
-    return await network.startLoad({ load, nowMs: () => this.#watcher.nowMs() });
+    const rates = [spec, ...spec.steps].map((part) => part.load?.ratePerSecond ?? 0);
+    const peakRatePerSecond = Math.max(...rates);
+    say(`making coins for ${rateText(peakRatePerSecond)}`);
+    return await network.startLoad({ load, peakRatePerSecond, nowMs: () => this.#watcher.nowMs() });
+  }
+
+  #beginUsage(): Promise<EndUsage> {
+    return beginUsage(this.#options.network, () => this.#watcher.nowMs());
   }
 
   /** The load goes on meanwhile, because its end could raise or clear an alert. */
@@ -204,6 +229,7 @@ class ExperimentRun {
     const { spec, network, say, listener } = this.#options;
     const { name } = step;
     const { members } = network;
+    const endUsage = await this.#beginUsage();
     const leader = await network.leader();
     // Checked again, because the validator set may have changed since the run began.
     const hits = orThrow(checkedHits(step, repetition, { spec, members, leader }));
@@ -211,19 +237,14 @@ class ExperimentRun {
     if (step.faults.some(harmsData)) await this.#requireAllCopies();
     const before = await this.#measureBefore(hits);
     await this.#alerts?.arm();
-    const names = targetsOf(hits).map(({ name }) => name);
     const turn = step.repeat === 1 ? "" : ` ${repetition} of ${step.repeat}`;
-    const what =
-      step.change === undefined
-        ? `${formatDuration(step.for)} of`
-        : `${aChange(step.change)} under`;
-    say(`${name}${turn}: ${what} faults at ${names.join(", ")}`);
+    say(`${name}${turn}: ${stepText(step, hits)}`);
     listener?.began({ index: spec.steps.indexOf(step), name, repetition, hits, prediction });
     this.#byzantineMembers = targetsOf(hits.filter(({ fault }) => ejectsTargets(fault)));
     const unproved = { injections: hits.map(unprovedInjection), viewChangesMs: [], oneWayMs: 0 };
     const open = { name, repetition, prediction, ...unproved, backMs: {} };
     this.#openStep = { ...open, startedAtMs: this.#watcher.nowMs() };
-    const { during, ...held } = await this.#hold(step, hits, prediction);
+    const { during, ...held } = await this.#hold(step, hits, prediction, endUsage);
     this.#openStep = { ...open, ...held };
     const failure = held.change?.upgrade?.failure;
     // Nothing repairs the member that a build has broken, so waiting for it would only delay the verdict.
@@ -235,7 +256,7 @@ class ExperimentRun {
       this.#byzantineMembers.includes(member) || backMs[member.name] === undefined;
     if (failure === undefined)
       await this.#untilLinked(network.members.filter((member) => !isAway(member)));
-    const oneWayMs = Math.max(...during.map(({ rttMs }) => rttMs || 0)) / 2;
+    const oneWayMs = Math.max(0, ...during.map(({ rttMs }) => rttMs || 0)) / 2;
     const change = await this.#withBuildsAfter(held.change);
     const facts = { name, repetition, prediction, ...held, change, injections, oneWayMs, backMs };
     this.#openStep = undefined;
@@ -243,23 +264,26 @@ class ExperimentRun {
     return facts;
   }
 
-  /** Injects the faults, keeps them active for the step, and clears them. */
-  async #hold(step: Step, hits: readonly Hit[], prediction: Prediction) {
-    const { network } = this.#options;
+  /** Injects the faults, keeps them and the step's load active for the step, and clears them. */
+  async #hold(step: Step, hits: readonly Hit[], prediction: Prediction, endUsage: EndUsage) {
+    const { spec, network } = this.#options;
     const watcher = this.#watcher;
     const rounds = new RoundWatch({ ...this.#options, watcher, down: downBy(hits) });
     try {
       const injectedFromMs = watcher.nowMs();
+      if (step.load) this.#load?.setRate(step.load.ratePerSecond);
       await this.#inject(hits, step.for);
       const startedAtMs = watcher.nowMs();
       const changed = await this.#pass(step, hits, rounds);
-      const [during, ofRounds] = await Promise.all([
+      const [during, ofRounds, usage] = await Promise.all([
         this.#measure(hits),
         prediction === "SafeAndLive" ? rounds.facts() : { viewChangesMs: [] },
+        endUsage(downBy(hits)),
       ]);
       const endedAtMs = watcher.nowMs();
-      return { injectedFromMs, startedAtMs, endedAtMs, ...changed, ...ofRounds, during };
+      return { injectedFromMs, startedAtMs, endedAtMs, ...changed, ...ofRounds, usage, during };
     } finally {
+      if (step.load && spec.load) this.#load?.setRate(spec.load.ratePerSecond);
       for (const member of targetsOf(hits.filter(({ fault }) => fault.disk?.action === "Wipe")))
         watcher.noteWipe(member);
       await allOf(hits.map((hit) => network.clear(hit)));
@@ -314,7 +338,8 @@ class ExperimentRun {
 
   /**
    * Returns each member's recovery time. Waits for all members, because a fault can affect more than its targets. An
-   * ejected Byzantine validator counts as settled.
+   * ejected Byzantine validator counts as settled. A member that is ready at the limit gets more time for its
+   * proof, or a short limit would blame members that were never away.
    */
   async #untilBack(
     sinceMs: number,
@@ -328,12 +353,17 @@ class ExperimentRun {
     const backMs: Record<string, number | undefined> = {};
     for (const { name } of members) backMs[name] = undefined;
     const isAway = ({ name }: { readonly name: string }): boolean => backMs[name] === undefined;
-    const awaited = members.filter((member) => !unawaited.includes(member));
-    while (awaited.some(isAway) && !stop.aborted) {
+    let watched = members;
+    while (
+      watched.some((member) => isAway(member) && !unawaited.includes(member)) &&
+      !stop.aborted
+    ) {
       const passedMs = this.#watcher.nowMs() - sinceMs;
-      for (const member of members.filter(isAway))
+      for (const member of watched.filter(isAway))
         if (isSettled(member)) backMs[member.name] = passedMs;
-      if (passedMs > spec.recovery.within) break;
+      const lateMs = passedMs - spec.recovery.within;
+      if (lateMs > WITNESSED_WITHIN_MS) break;
+      if (lateMs > 0) watched = watched.filter((member) => this.#watcher.isReady(member));
       await this.#sleep(POLL_MS);
     }
     return backMs;

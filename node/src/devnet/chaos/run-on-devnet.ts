@@ -20,7 +20,7 @@ import { inRegions } from "@timecoin/chaos/plan/targets";
 import { SYSTEM_CLOCK } from "@timecoin/chaos/system-clock";
 import type { Observations } from "@timecoin/chaos/verdict/observations";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
-import { readKeyFile } from "@timecoin/runtime/local-files";
+import { readKeyFile, readText } from "@timecoin/runtime/local-files";
 import type { StopSignals } from "@timecoin/runtime/stop-on-signals";
 import { reachFirstBlock } from "../await-first-block.ts";
 import { openDevnetAdmin } from "../devnet-admin.ts";
@@ -179,7 +179,8 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
     const live = new LiveNetwork({ members, reader, urlOf, host: processes, keys, faults });
     const network = options.mutate?.(live) ?? live;
     if (application !== undefined && !signals.stop.aborted) {
-      await application.start({ urls, ...(await fundNewKey(urls, keys.seed)) });
+      const genesisText = readText(devnetPaths(directory).genesis);
+      await application.start({ urls, genesisText, ...(await fundNewKey(urls, keys.seed)) });
     }
     const alertSource = spec.alerts && new PrometheusAlerts(spec.alerts);
     const oldCommit = sourceCommitOf(options.timedEntry);

@@ -32,14 +32,26 @@ const sentence = (subject: string, found: readonly string[]): readonly string[] 
 
 const allOf = (runs: Runs): readonly Run[] => SIDES.flatMap((side) => runs[side]);
 
+/** Limits change the verdict of a run, and not its figures. */
+const LIMIT = /^(steps\.\d+\.)?slo(\.|$)/;
+
+const specDifferences = (runs: Runs, isCompared: (name: string) => boolean): readonly string[] =>
+  differing(
+    allOf(runs)
+      .filter(({ periods }) => periods.length > 0)
+      .map(({ experiment }) => entriesOf(experiment).filter(([name]) => isCompared(name))),
+  );
+
 export const experimentDifferences = (runs: Runs): readonly string[] =>
   sentence(
     "the runs are of different experiments",
-    differing(
-      allOf(runs)
-        .filter(({ periods }) => periods.length > 0)
-        .map(({ experiment }) => entriesOf(experiment).filter(([name]) => !INCIDENTAL.test(name))),
-    ),
+    specDifferences(runs, (name) => !INCIDENTAL.test(name) && !LIMIT.test(name)),
+  );
+
+export const limitDifferences = (runs: Runs): readonly string[] =>
+  sentence(
+    "the runs had different limits, and the checks of those limits are left out",
+    specDifferences(runs, (name) => LIMIT.test(name)),
   );
 
 /** The distinct builds of some runs. A member that did not respond makes no difference. */
@@ -51,6 +63,9 @@ export const buildsOf = (runs: readonly Run[]): readonly string[] => [
     }),
   ),
 ];
+
+const settingDifferences = (runs: Runs): readonly string[] =>
+  differing(allOf(runs).flatMap(({ tested }) => (tested ? [entriesOf(tested.settings)] : [])));
 
 /** A difference here may be the cause of a difference in the figures. */
 export function setupDifferences(runs: Runs): readonly string[] {
@@ -65,10 +80,7 @@ export function setupDifferences(runs: Runs): readonly string[] {
       "the runs had different hardware",
       elsewhere.length > 0 ? elsewhere : differing(hardware),
     ),
-    ...sentence(
-      "the runs had different settings",
-      differing(tested.map(({ settings }) => entriesOf(settings))),
-    ),
+    ...sentence("the runs had different settings", settingDifferences(runs)),
     ...SIDES.flatMap((side) => {
       const builds = buildsOf(runs[side]);
       return sentence(
@@ -106,7 +118,8 @@ export function doubtsOf(runs: Runs): readonly string[] {
     ),
     "the baseline did not pass every run, and the candidate is only compared with it":
       baseline.some(({ outcome }) => outcome !== "Passed"),
-    "both builds report the same version": first !== "" && first === second,
+    "both builds report the same version":
+      first !== "" && first === second && settingDifferences(runs).length === 0,
   };
   return Object.entries(doubts).flatMap(([doubt, holds]) => (holds ? [doubt] : []));
 }

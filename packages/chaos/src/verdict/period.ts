@@ -6,15 +6,26 @@ import * as z from "zod";
 export const MIN_PAYMENTS = 10;
 export const MIN_BLOCKS = 5;
 
-/** The times are null if there are no samples. */
+/** The times are null if no sample has ended. */
 const Figures = z.object({
   samples: z.number(),
+  /** The samples that never ended, if there are any. They count until the end of the run, so the times are lower bounds. */
+  open: z.number().optional(),
   p50: z.number().nullable(),
   p90: z.number().nullable(),
   p99: z.number().nullable(),
   max: z.number().nullable(),
 });
 export type Figures = z.output<typeof Figures>;
+
+/** What the members' processes used over some time. */
+export const Usage = z.object({
+  /** The mean of the members. 1,000 is one core. */
+  cpuMsPerSecond: z.number(),
+  /** The highest resident size of a member at the end of the baseline or of a step. */
+  memoryBytes: z.number(),
+});
+export type Usage = z.output<typeof Usage>;
 
 export const Period = z.object({
   name: z.string(),
@@ -27,8 +38,12 @@ export const Period = z.object({
   mayHalt: z.boolean(),
   /** The one-way delay that the step added to every link between validators. */
   delayMs: z.number().optional(),
+  /** The rate of the load, without its bursts. Only if a step of the experiment has its own. */
+  ratePerSecond: z.number().optional(),
   finalityMs: Figures,
   blockIntervalMs: Figures,
+  /** The blocks that came during the period. A stored report of 0.3.0 lacks it. */
+  blocks: z.number().optional(),
   /** Counts the payments that became final during the period; null without a load. */
   paymentsPerSecond: z.number().nullable(),
   /** Absent if the period is not judged by itself. */
