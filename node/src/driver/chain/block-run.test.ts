@@ -103,7 +103,7 @@ describe("a run of certified blocks", () => {
     expect(run.blocks.length).toBe(1);
   });
 
-  it("ends when it is told to, with a true certificate of its last block", () => {
+  it("ends when its caller asks, with a true certificate of its last block", () => {
     const { late, chain } = network();
     const run = runOf(late, chain);
     const fifth = chain[4] as CertifiedBlock;
