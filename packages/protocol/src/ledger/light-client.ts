@@ -78,18 +78,21 @@ export function judgeLightBlock(
 ): Result<LightVerdict, "CHAIN_UNPROVEN"> {
   const fault = faultOf(trusted, next, rules);
   if (fault !== undefined) return fail("CHAIN_UNPROVEN", `block ${next.header.height}: ${fault}`);
-  if (equalBytes(next.header.validatorsHash, trusted.header.nextValidatorsHash))
-    return ok("proven");
-  if (next.header.height === trusted.header.height + 1) {
+  const isNamed = equalBytes(next.header.validatorsHash, trusted.header.nextValidatorsHash);
+  if (!isNamed && next.header.height === trusted.header.height + 1) {
     const reason = "its validators are not those that the block before it names";
     return fail("CHAIN_UNPROVEN", `block ${next.header.height}: ${reason}`);
   }
+  return ok(isApart(trusted, next, rules) ? "apart" : "proven");
+}
+
+/** Whether a block between the two is needed, even if `next` is genuine. It verifies no signature. */
+export function isApart(trusted: TrustedHeader, next: LightBlock, rules: LightRules): boolean {
+  const { height, validatorsHash } = next.header;
+  if (height <= trusted.header.height + 1) return false;
+  if (equalBytes(validatorsHash, trusted.header.nextValidatorsHash)) return false;
   const thirds = rules.needsQuorum === true ? 2 : 1;
-  return ok(
-    3 * signedPower(trusted.validators, next) > thirds * totalPowerOf(trusted.validators)
-      ? "proven"
-      : "apart",
-  );
+  return 3 * signedPower(trusted.validators, next) <= thirds * totalPowerOf(trusted.validators);
 }
 
 /** The checks that do not depend on the trusted validator set. */

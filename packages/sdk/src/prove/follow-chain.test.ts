@@ -48,6 +48,21 @@ it("follows validators that have all changed, in a few steps", async () => {
   expect(steps).toBeLessThan(40);
 });
 
+it("fetches each block once", async () => {
+  const heights: number[] = [];
+  const node = nodeWith((height) => {
+    heights.push(height);
+    return blockAt(height);
+  });
+  const { steps } = await followChain(node, blockAt(3), 200, rules);
+  expect([heights.length, new Set(heights).size]).toEqual([steps, steps]);
+});
+
+it("ends if the node shows the same distant block for every height", async () => {
+  const byzantine = nodeWith(() => blockAt(200));
+  await expect(followChain(byzantine, blockAt(3), 200, rules)).rejects.toThrow("another block");
+});
+
 it("does not follow a chain that other keys have signed", async () => {
   const byzantine = nodeWith((height) => blockAt(height, 60));
   await expect(followChain(byzantine, blockAt(3), 200, rules)).rejects.toThrow(

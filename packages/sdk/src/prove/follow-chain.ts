@@ -6,12 +6,13 @@ import { decodeBlock } from "@timecoin/protocol/codec/chain";
 import { decodeLightBlock } from "@timecoin/protocol/codec/light-block";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import {
+  isApart,
   judgeLightBlock,
   type LightRules,
   type TrustedHeader,
 } from "@timecoin/protocol/ledger/light-client";
 import type { Block, BlockHeader, Height, LightBlock } from "@timecoin/protocol/types/chain";
-import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { CodedError, invariant, orThrow } from "@timecoin/protocol/types/errors";
 import { RemoteError, type RpcClient } from "../client/rpc-client.ts";
 import { decodeShown, getBlockHex, getLightBlockHex } from "./shown-blocks.ts";
 
@@ -58,7 +59,7 @@ export async function followParents(
 
 export interface Followed {
   readonly block: LightBlock;
-  /** Light blocks that were checked. */
+  /** Light blocks that were verified. */
   readonly steps: number;
 }
 
@@ -78,16 +79,22 @@ export async function followChain(
       { cause },
     );
   });
-  let next = last;
-  for (let steps = 1; ; steps++) {
-    const verdict = orThrow(judgeLightBlock(trusted, next, rules), `${client.url}: `);
-    if (verdict === "proven") {
-      if (next === last) return { block: last, steps };
-      trusted = next;
-      next = last;
-    } else {
+  /** Fetched and not yet proven, the lowest last. Each is verified once, when it is near enough. */
+  const above: LightBlock[] = [];
+  for (let [next, steps] = [last, 0]; ;) {
+    if (isApart(trusted, next, rules)) {
+      above.push(next);
       const middle = Math.floor((trusted.header.height + next.header.height) / 2);
       next = await lightBlockAt(client, middle);
+      if (next.header.height !== middle)
+        throw new CodedError("CHAIN_UNPROVEN", `${client.url} shows another block for ${middle}`);
+      continue;
     }
+    const verdict = orThrow(judgeLightBlock(trusted, next, rules), `${client.url}: `);
+    invariant(verdict === "proven", "a block that is not apart is proven or refused");
+    steps++;
+    const higher = above.pop();
+    if (higher === undefined) return { block: last, steps };
+    [trusted, next] = [next, higher];
   }
 }
