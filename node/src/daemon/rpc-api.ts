@@ -62,6 +62,7 @@ export function rpcApi({
         isPending: (txid) => options.mempool.getByTxid(txid) !== undefined,
       }),
     uptimeMs: () => systemClock.monotonicMs() - startedAtMs,
+    monotonicMs: () => systemClock.monotonicMs(),
     head: () => chain.head,
     utxoCount: () => options.store.utxoCount(),
     isIndexChecked: () => options.store.isIndexChecked(),

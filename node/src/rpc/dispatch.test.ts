@@ -505,6 +505,7 @@ describe("methods", () => {
     expect(peers).toMatchObject([
       { inbound: false, height: 4, role: "full", addr: "127.0.0.2:24100", linkIp: "127.0.0.1" },
     ]);
+    expect(peers).toMatchObject([{ pingWaitMs: 7_000 }]);
     expect(await result("getconsensusinfo")).toMatchObject({
       height: 1,
       totalPower: 1,

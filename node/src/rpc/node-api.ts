@@ -92,6 +92,8 @@ interface PeerFacts {
   /** The height that the peer last reported; 0 before its first report. */
   readonly height: Height;
   readonly rttMs: number | undefined;
+  /** By `monotonicMs`. Undefined if the peer has responded to the last ping. */
+  readonly pongDueSinceMs: number | undefined;
 }
 
 /** A membership request for the node's own validator. request-methods.ts describes the fields. */
@@ -156,6 +158,7 @@ export interface NodeApi {
   /** The link to `timed signer`, if one holds a key of this node. */
   readonly remoteKeys?: { readonly status: NodeStatus["self"]["signer"] } | undefined;
   uptimeMs(): number;
+  monotonicMs(): number;
   /** Aborted when the node stops, which ends waiting calls. */
   readonly stopping: AbortSignal;
   readonly store: Pick<

@@ -999,6 +999,8 @@ export interface Methods {
       height?: number;
       /** Round-trip time, once it is measured */
       pingMs?: number;
+      /** How long the peer has left pings without a response; 0 if it has responded to the last one. A cut link stays open for two minutes, and keeps its pingMs. Absent before 0.4.0 */
+      pingWaitMs?: number;
     }[];
   };
   /** Banned node ids and addresses. Only the admin API can change bans. */

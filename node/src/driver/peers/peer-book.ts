@@ -38,6 +38,8 @@ export class PeerState {
   addressesSent = 0;
   beatsSent = 0;
   pingSent: { readonly nonce: number; readonly atMs: number } | undefined;
+  /** Monotonic time of the first ping since the last pong, even if the link was too full to take it. */
+  pongDueSinceMs: number | undefined;
 
   constructor(peer: Peer, validatorIndex: number | undefined) {
     this.peer = peer;
@@ -195,6 +197,7 @@ export class PeerBook {
     const sampleMs = atMs - state.pingSent.atMs;
     smooth(state, sampleMs);
     state.pingSent = undefined;
+    state.pongDueSinceMs = undefined;
     return sampleMs;
   }
 }

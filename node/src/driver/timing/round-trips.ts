@@ -41,6 +41,8 @@ export class RoundTrips implements Feature<"ping" | "pong"> {
     const { peers, outbound, clock } = this.#options;
     const nonce = (this.#nonce + 1) % 2 ** 32;
     this.#nonce = nonce;
+    const state = peers.get(peer.id);
+    if (state !== undefined) state.pongDueSinceMs ??= clock.monotonicMs();
     if (outbound.to(peer.id, { type: "ping", nonce }))
       peers.pinged(peer.id, nonce, clock.monotonicMs());
   }

@@ -128,10 +128,16 @@ const getPeerInfo = defineMethod({
       conntimeMs: z.int().describe("When the link opened"),
       height: z.int().optional().describe("As reported by the peer; not verified"),
       pingMs: z.number().optional().describe("Round-trip time, once it is measured"),
+      pingWaitMs: z
+        .int()
+        .optional()
+        .describe(
+          "How long the peer has left pings without a response; 0 if it has responded to the last one. A cut link stays open for two minutes, and keeps its pingMs. Absent before 0.4.0",
+        ),
     }),
   ),
   handle: (api) =>
-    api.peers().map(({ peer, height: claimed, rttMs }) => ({
+    api.peers().map(({ peer, height: claimed, rttMs, pongDueSinceMs }) => ({
       id: peer.id,
       addr: peer.address,
       ...(peer.linkIp === undefined ? {} : { linkIp: peer.linkIp }),
@@ -140,6 +146,7 @@ const getPeerInfo = defineMethod({
       conntimeMs: peer.connectedAtMs,
       ...(claimed === 0 ? {} : { height: claimed }),
       ...(rttMs === undefined ? {} : { pingMs: Math.round(rttMs * 1_000) / 1_000 }),
+      pingWaitMs: pongDueSinceMs === undefined ? 0 : Math.ceil(api.monotonicMs() - pongDueSinceMs),
     })),
 });
 
