@@ -1,7 +1,5 @@
 // What the page needs of the SDK. It is two thirds of the page's code, so it is loaded after the first paint.
 
-import "./without-eval.ts";
-
 export { toHex } from "@timecoin/protocol/codec/hex";
 export { decodeReceiver, encodeAddress } from "@timecoin/protocol/crypto/address";
 export { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
