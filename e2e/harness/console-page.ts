@@ -1,11 +1,18 @@
 // The console or report.html in a browser, as tests and benchmarks use it.
 
+import { join } from "node:path";
 import axe from "axe-core";
 import type { Browser, Locator, Page } from "playwright-core";
 
 const WAIT_MS = 60_000;
 const DESKTOP = { width: 1280, height: 800 };
 const PHONE = { width: 390, height: 800 };
+/** Runs in the page. It keeps each text that the view has had, so that a test misses no short-lived state. */
+const RECORD_TEXTS = `{
+  const texts = (window.shownTexts = new Set());
+  new MutationObserver(() => texts.add(document.querySelector("main")?.textContent ?? ""))
+    .observe(document, { subtree: true, childList: true, characterData: true });
+}`;
 
 export class ConsolePage {
   readonly page: Page;
@@ -29,6 +36,7 @@ export class ConsolePage {
   static async open(browser: Browser, url: string): Promise<ConsolePage> {
     const context = await browser.newContext({ viewport: DESKTOP });
     const opened = new ConsolePage(await context.newPage(), new URL(url).origin);
+    await opened.page.addInitScript(RECORD_TEXTS);
     await opened.page.goto(url, { waitUntil: "commit" });
     return opened;
   }
@@ -56,6 +64,24 @@ export class ConsolePage {
           cause,
         });
       });
+  }
+
+  /** Every text that the view has had since the page was loaded, or since the last call. */
+  history(): Promise<string[]> {
+    return this.page.evaluate("{ const all = [...shownTexts]; shownTexts.clear(); all }");
+  }
+
+  /** Saves the page at both widths into the folder CONSOLE_SCREENSHOTS, if that is set. */
+  async photograph(name: string): Promise<void> {
+    const folder = process.env["CONSOLE_SCREENSHOTS"];
+    if (folder === undefined) return;
+    for (const size of [PHONE, DESKTOP]) {
+      await this.page.setViewportSize(size);
+      await this.page.screenshot({
+        path: join(folder, `${name}-${size.width}.png`),
+        fullPage: true,
+      });
+    }
   }
 
   async follow(link: string): Promise<void> {
@@ -90,6 +116,23 @@ export class ConsolePage {
     const pageWidth = await this.page.evaluate<number>("document.documentElement.scrollWidth");
     await this.page.setViewportSize(DESKTOP);
     return pageWidth > PHONE.width ? [...off, `the page is ${pageWidth} px wide`] : off;
+  }
+
+  /** The texts of these elements that overflow their box, on a phone or on a desktop. */
+  async cutOff(elements: Locator): Promise<string[]> {
+    const cut: string[] = [];
+    for (const size of [PHONE, DESKTOP]) {
+      await this.page.setViewportSize(size);
+      const texts = await elements.evaluateAll((all) =>
+        all.flatMap((one) =>
+          one.scrollWidth > one.clientWidth + 1 && one.clientWidth > 0
+            ? [String(one.textContent)]
+            : [],
+        ),
+      );
+      cut.push(...texts);
+    }
+    return cut;
   }
 
   /** Presses a copy button by keyboard, and returns what can then be pasted. The button must keep the focus. */

@@ -146,8 +146,28 @@ it("finds a payment, its block and its address, and verifies them in the browser
   await ui.shows("1,234.5 TIME", ui.panel("Payments"));
   await ui.search(paid.from);
   await ui.shows("−1,234.5", ui.panel("History"));
-  await ui.panel("History").getByRole("button", { name: "Older" }).click();
-  await ui.shows("genesis coins", ui.panel("History"));
+  for (const [button, text] of [
+    ["Older", "genesis coins"],
+    ["Newer", "−1,234.5"],
+  ] as const) {
+    await ui.panel("History").getByRole("button", { name: button }).press("Enter");
+    await ui.shows(text, ui.panel("History"));
+    expect(await ui.page.locator(":focus").allInnerTexts()).toEqual([button]);
+  }
+  await ui.search(devnet.network.genesisHash);
+  await ui.shows(devnet.chainId, ui.panel("Summary"));
+});
+
+it("shows no amount for a payment to its own sender", async () => {
+  const { key: from, address: to } = devnet.accounts[1] ?? expect.unreachable("no account");
+  const { height, txid } = await devnet.network.send({ from, to, amount: "7" });
+  await ui.search(`${height}`);
+  await ui
+    .panel("Payments")
+    .locator("tr", { hasText: /itself\s*–$/ })
+    .waitFor();
+  await ui.search(txid);
+  await ui.shows("to itself 7 TIME", ui.panel("Pays"));
 });
 
 it("finds an order by its reference or its address, and shows the payment's terms", async () => {
@@ -185,6 +205,7 @@ it("works with a member that lacks a coin's amount, or has forgotten a block's v
     fee: undefined,
     vin: found.vin.map((input) => ({ ...input, amount: undefined, satoshi: undefined })),
   }));
+  await falsify("listpayments", (page: object) => ({ ...page, payments: [] }));
   await ui.search(paid.txid);
   await ui.shows("not known", ui.panel("Spends"));
   await ui.page.route("**/rpc", async (route) => {
@@ -310,10 +331,15 @@ it("shows a vote on a member by owner, the new kinds of request, and admission b
 });
 
 it("marks its data as stale without the server, reconnects, and escapes text from a member", async () => {
-  await ui.follow("Network");
+  await ui.search("node-4");
+  await ui.shows("node-4", ui.panel("Validators and bonds"));
   await ui.page.route("**/api/**", (route) => route.abort());
+  const table = ui.page.locator(".panel .stale > .scroll").first();
+  expect(await table.evaluate((box) => box.clientTop), "the width of its border").toBe(0);
+  await ui.follow("Network");
   await ui.shows(/Stale\. This is as of .* The console does not respond/);
   await ui.shows("node-4", ui.panel("Members"));
+  await ui.photograph("stale");
   await ui.page.unrouteAll({ behavior: "ignoreErrors" });
   await ui.page.route("**/api/networks/local/devnet", async (route) => {
     const json = await (await route.fetch()).json();
@@ -383,6 +409,20 @@ it("works by keyboard", async () => {
   await ui.panel("Signatures").getByRole("img").waitFor();
   for (const key of ["Tab", "Enter"]) await ui.page.keyboard.press(key);
   await ui.shows("4 of 4", ui.panel("Signatures"));
+  await ui.follow("Explorer");
+  await ui.panel("Newest blocks").getByRole("link").first().focus();
+  const height = Number(await ui.page.locator(":focus").innerText());
+  const shownHeight = async () =>
+    (await (await ui.page.waitForResponse("**/api/networks/local/devnet")).json()).chain.height;
+  await expect.poll(shownHeight).toBeGreaterThan(height + 2);
+  await ui.shows("Paused while a row has the focus.");
+  await ui.page.keyboard.press("Enter");
+  await expect.poll(() => ui.page.locator("h1:focus").allInnerTexts()).toEqual([`Block ${height}`]);
+  for (const key of ["Tab", "Tab"]) await ui.page.keyboard.press(key);
+  for (const next of [height + 1, height + 2]) {
+    await ui.page.keyboard.press("Enter");
+    await ui.shows(`Block ${next}`);
+  }
 });
 
 it("shows who is missing, a halt with its pending payments, and the recovery", async () => {

@@ -1,8 +1,10 @@
 // What the console's server sends to its page. A network's id is NAMESPACE/NAME. Every text may come from the cluster or
 // the chain, and is shown as text.
+// - What is not known is absent or named "unknown". It never has the value of a healthy network.
+// - What is not read for each request has its age. Ages, unlike times, need no agreement between two clocks.
 
-/** Good, in progress, needs attention, or failed. The page shows each with a shape as well as a colour. */
-export type Tone = "good" | "busy" | "open" | "bad";
+/** Good, in progress, needs attention, failed, or not known. The page shows each with a shape as well as a colour. */
+export type Tone = "good" | "busy" | "open" | "bad" | "unknown";
 
 export interface Condition {
   readonly type: string;
@@ -15,7 +17,10 @@ export interface Condition {
 export interface Quorum {
   readonly total: number;
   readonly needed: number;
+  /** The validators that are known to sign, or in a halt to be ready for it. */
   readonly signing: number;
+  /** Further validators that may or may not sign. */
+  readonly unknown: number;
   /** How many validators the operator keeps to spare during a planned disruption. */
   readonly reserve?: number | undefined;
 }
@@ -32,8 +37,17 @@ export interface NetworkSummary {
   readonly height?: number | undefined;
   readonly version?: { readonly current: string; readonly target: string } | undefined;
   readonly doing?: string | undefined;
+  /** Since the operator wrote this report. Absent without one. */
+  readonly reportAgeMs?: number | undefined;
   /** Why this report may be out of date, or could not be read. */
   readonly warning?: string | undefined;
+}
+
+/** Why a member may not respond. */
+export interface Absence {
+  /** Absent if it is a failure. */
+  readonly plan?: "Starting" | "Restarting" | "Stopping" | "Fenced" | "Suspended" | undefined;
+  readonly detail: string;
 }
 
 /** What is known of a member without asking it. */
@@ -45,8 +59,7 @@ export interface MemberFacts {
   readonly region?: string | undefined;
   readonly worker?: string | undefined;
   readonly imageTag?: string | undefined;
-  /** Why the operator does not count it as ready. */
-  readonly trouble?: { readonly reason: string; readonly message: string } | undefined;
+  readonly absence?: Absence | undefined;
 }
 
 export interface RolloutStep {
@@ -160,19 +173,25 @@ export interface MemberView extends MemberFacts {
   readonly signer?: SignerView | undefined;
 }
 
+/**
+ * "Deciding" needs both a recent block and a quorum that is known to sign. "NoQuorum" is noticed seconds before the
+ * halt that follows. "NotStarted" is a chain without a block.
+ */
+export type ChainState = "Deciding" | "NoQuorum" | "Halted" | "NotStarted" | "Unknown";
+
 /** The chain as the members that respond report it. */
 export interface ChainView {
   readonly genesisHash: string;
   readonly height: number;
+  readonly state: ChainState;
   /** Since the last block. */
-  readonly ageMs: number;
-  readonly isHalted: boolean;
+  readonly ageMs?: number | undefined;
   readonly quorum: Quorum;
+  /** In a halt, the groups of members between which no link works. Absent unless there are several. */
+  readonly parts?: readonly (readonly string[])[] | undefined;
 }
 
-/** Too few validators are noticed seconds before the halt that follows. */
-export const isStopped = ({ isHalted, quorum }: ChainView): boolean =>
-  isHalted || quorum.signing < quorum.needed;
+export const isDeciding = (chain: ChainView | undefined): boolean => chain?.state === "Deciding";
 
 /** One member's counters of the time from a payment's arrival to its commit. */
 export interface FinalityCounters {
@@ -188,13 +207,21 @@ export interface NetworkView extends NetworkFacts {
   readonly finality?: FinalityCounters | undefined;
 }
 
-/** A round trip in ms; "linked" until one is measured; null without a link. */
-export type Link = number | "linked" | null;
+/**
+ * The round trip in ms of a link that works; null without a link. A "silent" link is open, but its pings get no
+ * response. An "unknown" one is new, or its member is too old to report that.
+ */
+export type Link = number | "silent" | "unknown" | null;
+
+export const isMissing = (link: Link): link is "silent" | null =>
+  link === null || link === "silent";
 
 export interface LinkMatrix {
   readonly names: readonly string[];
   /** The links that each member reports, both in the order of `names`. Null for a member that does not respond. */
   readonly rows: readonly (readonly Link[] | null)[];
+  /** Since the members were asked. */
+  readonly ageMs: number;
 }
 
 export interface Experiment {

@@ -39,6 +39,11 @@ export interface ClusterOptions {
 }
 
 const KEPT_MS = 1_500;
+/** By the HTTP status with which a port forward is refused. */
+const REFUSALS: ReadonlyMap<string, string> = new Map([
+  ["403", "you lack the rights get and create on pods/portforward"],
+  ["404", "it has no pod"],
+]);
 const MEMBER_KINDS = ["TimeCoinNode", "Pod"] as const;
 const PLAN_KINDS = FACT_KINDS.filter((kind) => kind !== "TimeCoinNode" && kind !== "Pod");
 
@@ -141,11 +146,7 @@ export class KubernetesSource implements ConsoleSource, ClusterSource {
       (cause: unknown) => {
         // Without a cause, because the innermost reason is the one that is shown.
         const reason = reasonOf(cause);
-        throw new Error(
-          reason.endsWith("403")
-            ? "you lack the rights get and create on pods/portforward"
-            : `no port forward: ${reason}`,
-        );
+        throw new Error(REFUSALS.get(reason.slice(-3)) ?? `no port forward: ${reason}`);
       },
     );
   }

@@ -21,6 +21,7 @@ import {
   memberVotesOf,
   operatorWorkOf,
   summaryIn,
+  summaryOf,
 } from "./network-facts.ts";
 
 const LATENCY = { preset: "aws-13", regions: [{ name: "London" }, { name: "Tokyo" }] };
@@ -62,7 +63,7 @@ it("has nothing to say of a network at rest, and names each member's version and
   await bench.patchForeign("TimeCoinNetwork", "demo", { spec: { latency: LATENCY } });
   const { members, network } = shown();
   expect(members.map(({ region }) => region)).toEqual(["London", "Tokyo", "London", "Tokyo"]);
-  expect(members[0]).toMatchObject({ imageTag: network.spec.image.tag, trouble: undefined });
+  expect(members[0]).toMatchObject({ imageTag: network.spec.image.tag, absence: undefined });
 });
 
 it("shows the order of a rollout that is paused, and the command that lets it go on", async () => {
@@ -93,7 +94,7 @@ it("offers to lift a fence that has used up the margin", async () => {
   await change({ validators: { members: [{ name: "val-2", state: "Stop" }] } });
   await bench.settle();
   const { work, members } = shown();
-  expect(members[2]?.trouble?.reason).toBe("Fenced");
+  expect(members[2]?.absence?.plan).toBe("Fenced");
   expect(work.help?.command).toContain("kubectl timecoin fence demo val-2 --lift");
 });
 
@@ -142,6 +143,21 @@ it("takes a wait for the turn for no failure, and counts no signers of a halted 
   });
   const halted = { type: "Quorate", status: "False", reason: "NoRecentCommit" };
   expect(consortiumOf(having(halted))?.parties).toMatchObject([{ signing: undefined }]);
+});
+
+it("shows no margin and no health that the report does not prove", () => {
+  const { network } = shown();
+  const summaryWith = (changes: object) =>
+    summaryOf({ ...network, status: { ...network.status, ...changes } });
+  expect(summaryWith({}).quorum).toMatchObject({ signing: 4, unknown: 0 });
+  const conditions = [{ type: "Quorate", status: "False", reason: "NoRecentCommit", message: "" }];
+  expect(summaryWith({ conditions }).quorum).toMatchObject({ signing: 0, unknown: 4 });
+  const quorum = { ...network.status.quorum, signing: 2 };
+  expect(summaryWith({ conditions, quorum }).quorum).toMatchObject({ signing: 2, unknown: 0 });
+  const stale = summaryWith({ observedAt: new Date(Date.now() - 600_000).toISOString() });
+  expect(stale.reportAgeMs).toBeGreaterThanOrEqual(600_000);
+  expect(stale.quorum).toMatchObject({ signing: 0, unknown: 4 });
+  expect(stale.conditions.map(({ tone }) => tone)).not.toContain("good");
 });
 
 it("passes on the open votes, warns of a key that admits, and takes a removal by vote for a failure", () => {

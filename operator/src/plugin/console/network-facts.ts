@@ -6,9 +6,11 @@ import type {
   MemberVote,
   NetworkSummary,
   OperatorWork,
+  Quorum,
 } from "@timecoin/console/api";
 import { NETWORK_CONDITIONS } from "../../api/conditions.ts";
 import { nodeIdIn } from "../../api/consortium-spec.ts";
+import { isFresh } from "../../api/heartbeat.ts";
 import { withoutKstatus } from "../../api/kstatus.ts";
 import { parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
 import { regionOfValidator } from "../../controllers/shared/validators.ts";
@@ -20,6 +22,7 @@ import { partiesOf, turnText } from "../parties.ts";
 import { planOf, verbOf } from "../preview.ts";
 import { forCluster, nextStepLines, withoutNextSteps } from "../suggestions.ts";
 import { conditionIn, type MemberView, warningsOf } from "../view.ts";
+import { explainAbsence } from "./absence.ts";
 import { helpFor } from "./help.ts";
 
 /** These need attention, but are no failure. */
@@ -58,16 +61,34 @@ function conditionsOf({ status }: TimeCoinNetwork): readonly Condition[] {
   });
 }
 
+const isStale = ({ status: { observedAt } }: TimeCoinNetwork): boolean =>
+  observedAt === undefined || !isFresh(observedAt, Date.now());
+
+/** While no block is decided, the status still counts the signers of the last ones. Only a shortfall is known then. */
+function knownQuorum(network: TimeCoinNetwork): Quorum | undefined {
+  if (network.status.quorum === undefined) return undefined;
+  const { total, needed, signing, reserve } = network.status.quorum;
+  const quorate = conditionIn(network.status, "Quorate")?.status;
+  const isKnown =
+    !isStale(network) && (quorate === "True" || (quorate === "False" && signing < needed));
+  return { total, needed, reserve, signing: isKnown ? signing : 0, unknown: isKnown ? 0 : total };
+}
+
 export function summaryOf(network: TimeCoinNetwork): NetworkSummary {
   const { name, namespace, spec, status } = network;
+  const { observedAt } = status;
   return {
     id: `${namespace}/${name}`,
     name,
     namespace,
     chainId: spec.chain.id,
     profile: spec.chain.profile,
-    conditions: conditionsOf(network),
-    quorum: status.quorum,
+    conditions: conditionsOf(network).map((condition) =>
+      condition.tone === "good" && isStale(network) ? { ...condition, tone: "unknown" } : condition,
+    ),
+    quorum: knownQuorum(network),
+    reportAgeMs:
+      observedAt === undefined ? undefined : Math.max(0, Date.now() - Date.parse(observedAt)),
     height: status.chain?.height,
     version: status.version,
     doing: status.doing,
@@ -91,13 +112,16 @@ export function summaryIn(object: KubeObject): NetworkSummary {
   };
 }
 
-export function consortiumOf({ spec, status }: TimeCoinNetwork): Consortium | undefined {
+export function consortiumOf(network: TimeCoinNetwork): Consortium | undefined {
+  const { spec, status } = network;
   if (spec.consortium === undefined) return undefined;
   const { party, partners = [] } = spec.consortium;
   return {
     party,
     partners: partners.map(({ name, nodes }) => ({ name, nodeIds: nodes.map(nodeIdIn) })),
-    parties: partiesOf(status),
+    parties: partiesOf(status).map((each) =>
+      isStale(network) ? { ...each, signing: undefined } : each,
+    ),
     turn: turnText(status, Date.now()),
   };
 }
@@ -110,22 +134,19 @@ export function memberFactsOf(
   members: readonly MemberView[],
   pods: readonly KubeObject[],
 ): readonly MemberFacts[] {
-  const workers = new Map(
-    pods.map(({ metadata, spec }) => [metadata.name, textIn(spec, "nodeName")]),
-  );
+  const podsByName = new Map(pods.map((pod) => [pod.metadata.name, pod]));
   return members.map((member) => {
     const { name, role, group, publicKey, nodeID, image } = member;
-    const ready = conditionIn(member, "Ready");
+    const pod = podsByName.get(podName(network.name, name));
     return {
       name,
       role,
       publicKey,
       nodeId: nodeID,
       region: role === "Validator" ? regionOfValidator(network, name, group) : undefined,
-      worker: workers.get(podName(network.name, name)) || undefined,
+      worker: textIn(pod?.spec, "nodeName") || undefined,
       imageTag: /:([\w][\w.-]*)(@|$)/.exec(image ?? "")?.[1],
-      trouble:
-        ready?.status === "False" ? { reason: ready.reason, message: ready.message } : undefined,
+      absence: explainAbsence({ status: network.status, member, pod, nowMs: Date.now() }),
     };
   });
 }

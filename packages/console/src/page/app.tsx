@@ -5,6 +5,7 @@ import { useEffect } from "preact/hooks";
 import type { NetworkView } from "../api.ts";
 import { Address } from "./explorer/address.tsx";
 import { Block } from "./explorer/block.tsx";
+import { Genesis } from "./explorer/genesis.tsx";
 import { Overview } from "./explorer/overview.tsx";
 import { Reference } from "./explorer/reference.tsx";
 import { Rules } from "./explorer/rules.tsx";
@@ -52,9 +53,10 @@ function explorerPage(open: OpenNetwork, [kind, id]: readonly string[]): JSX.Ele
   if (kind === undefined) return <Overview open={open} />;
   if (kind === "validators") return <Validators open={open} wanted={id} />;
   if (kind === "rules") return <Rules open={open} />;
+  if (kind === "genesis") return <Genesis open={open} />;
   if (id === undefined) return <Missing />;
   if (kind === "blocks" && /^(\d{1,15}|[0-9a-f]{64})$/i.test(id))
-    return <Block key={id} open={open} id={id} />;
+    return <Block open={open} id={id} />;
   if (kind === "transactions" && /^[0-9a-f]{64}$/i.test(id))
     return <Transaction key={id} open={open} txid={id} />;
   if (kind === "addresses") return <Address key={id} open={open} address={id} />;

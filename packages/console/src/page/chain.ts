@@ -8,6 +8,9 @@ import { pathIn, urlOf } from "./location.ts";
 
 /** The views try again themselves. */
 const TIMEOUT_MS = 1_500;
+/** Longer than the console takes to try other members, so that its own error arrives. */
+const REQUEST_MS = 30_000;
+const TIMEOUTS = { timeoutMs: TIMEOUT_MS, requestTimeoutMs: REQUEST_MS };
 
 export interface Proof extends FinalityProof {
   /** The genesis is older than the trust period. */
@@ -40,13 +43,13 @@ export class Chain {
     const url = location.origin + urlOf(["api", ...pathIn(id, "rpc")]);
     this.network = once(async () => {
       const { connect } = await import("./sdk.ts");
-      return await connect(url, { timeoutMs: TIMEOUT_MS });
+      return await connect(url, TIMEOUTS);
     });
     this.#anchored = once(async () => {
       const { genesisHash } = await this.network();
       const { connect } = await import("./sdk.ts");
       return await connect(url, {
-        timeoutMs: TIMEOUT_MS,
+        ...TIMEOUTS,
         genesisHash,
         genesis: await read<string>(pathIn(id, "genesis")),
       });

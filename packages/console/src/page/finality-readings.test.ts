@@ -4,8 +4,9 @@ import { FinalityReadings } from "./finality-readings.ts";
 it("has no present reading from the loss of the quorum until a payment after it", () => {
   const readings = new FinalityReadings();
   const at = (seconds: number, payments: number, waitedMs: number, signing = 4) => {
-    const quorum = { total: 4, needed: 3, signing };
-    const chain = { genesisHash: "", height: 1, ageMs: 0, isHalted: false, quorum };
+    const quorum = { total: 4, needed: 3, signing, unknown: 0 };
+    const state = signing < 3 ? "NoQuorum" : "Deciding";
+    const chain = { genesisHash: "", height: 1, state, quorum } as const;
     readings.add({ chain, finality: { member: "val-0", payments, waitedMs } }, seconds);
     return readings.presentMs;
   };

@@ -1,7 +1,7 @@
 // The mean time to finality, from the differences of one member's counters. A reading from before a stop of the chain
 // is never the present one. Bounded. Pure.
 
-import { type FinalityCounters, isStopped, type NetworkView } from "../api.ts";
+import { type FinalityCounters, isDeciding, type NetworkView } from "../api.ts";
 
 /** Seconds since the Unix epoch, and a value. */
 export type Point = readonly [atSeconds: number, value: number];
@@ -25,7 +25,7 @@ export class FinalityReadings {
       this.points = [...this.points.slice(1 - KEPT_POINTS), [nowSeconds, meanMs]];
     }
     this.#last = finality;
-    if (chain === undefined || isStopped(chain)) this.#stoppedAtSeconds = nowSeconds;
+    if (!isDeciding(chain)) this.#stoppedAtSeconds = nowSeconds;
     const [atSeconds = 0, meanMs] = this.points.at(-1) ?? [];
     const sinceSeconds = Math.max(this.#stoppedAtSeconds, nowSeconds - PRESENT_SECONDS);
     this.presentMs = atSeconds > sinceSeconds ? meanMs : undefined;

@@ -1,5 +1,7 @@
 // Numbers, times and hashes as people read them.
 
+import type { NetworkSummary } from "../api.ts";
+
 const WHOLE = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
 const TIME = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "long" });
 const CLOCK = new Intl.DateTimeFormat("en-GB", { timeStyle: "long" });
@@ -28,11 +30,17 @@ export function dateTime(at: number | string): string {
 
 export const clockTime = (atMs: number): string => CLOCK.format(atMs);
 
-/** By the reader's clock, which may be behind the chain's. */
-export function ago(atMs: number): string {
-  const seconds = Math.max(0, Math.floor((Date.now() - atMs) / 1_000));
+export function age(ageMs: number): string {
+  const seconds = Math.max(0, Math.floor(ageMs / 1_000));
   return `${seconds < 60 ? `${seconds} s` : duration(1_000 * seconds)} ago`;
 }
+
+/** By the reader's clock, which may be behind the chain's. */
+export const ago = (atMs: number): string => age(Date.now() - atMs);
+
+/** The age of what the operator has written. */
+export const reported = ({ reportAgeMs }: Pick<NetworkSummary, "reportAgeMs">): string =>
+  reportAgeMs === undefined ? "not reported yet" : `reported ${age(reportAgeMs)}`;
 
 export const shortened = (hash: string): string =>
   hash.length <= 16 ? hash : `${hash.slice(0, 9)}…${hash.slice(-6)}`;

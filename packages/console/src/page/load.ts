@@ -23,6 +23,7 @@ const REQUEST_MS = 10_000;
 /** Data is stale if its refresh takes longer, even before that fails. */
 const OVERDUE_MS = 4_000;
 const SLOW: Failure = { code: "SLOW", message: "The console takes long to respond.", action: "" };
+const HIDDEN: Failure = { code: "HIDDEN", message: "This tab was hidden.", action: "" };
 const GONE: Failure = {
   code: "GONE",
   message: "The console does not respond.",
@@ -48,7 +49,8 @@ export async function read<T>(path: Path, signal?: AbortSignal): Promise<T> {
   const response = await fetch(url, {
     signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
   }).catch(() => {
-    throw Object.assign(new Error(GONE.message), GONE);
+    const failure = timeout.aborted ? SLOW : GONE;
+    throw Object.assign(new Error(failure.message), failure);
   });
   if (response.ok) return (await response.json()) as T;
   const { error } = (await response.json()) as Refusal;
@@ -63,8 +65,11 @@ interface Repetition<T> {
 }
 
 async function repeat<T>({ load, periodMs, signal, report }: Repetition<T>): Promise<void> {
+  let askedAtMs = performance.now();
   for (let hasData = false, isFirst = true; !signal.aborted; isFirst = false) {
     const startMs = performance.now();
+    // The data of a hidden tab is stale until the next response.
+    if (hasData && startMs - askedAtMs > (periodMs ?? 0) + OVERDUE_MS) report({ failure: HIDDEN });
     let delayMs = periodMs;
     if (isFirst || !document.hidden) {
       const overdue = hasData ? setTimeout(() => report({ failure: SLOW }), OVERDUE_MS) : undefined;
@@ -76,6 +81,7 @@ async function repeat<T>({ load, periodMs, signal, report }: Repetition<T>): Pro
         delayMs = RETRY_MS;
       }
       clearTimeout(overdue);
+      askedAtMs = performance.now();
     } else delayMs = 250;
     if (delayMs === undefined) return;
     await pause(Math.max(100, delayMs - (performance.now() - startMs)), signal);

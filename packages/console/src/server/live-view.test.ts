@@ -1,9 +1,11 @@
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { fakeStatus } from "@timecoin/sdk/test/fake-status";
 import { expect, it } from "vitest";
-import { liveViewOf, type Probe, type Probed } from "./live-view.ts";
+import type { Absence } from "../api.ts";
+import { type Evidence, liveViewOf, type Probe, type Probed } from "./live-view.ts";
 
 const KEYS = ["a", "b", "c", "d"].map((digit) => digit.repeat(64));
+const HALTED = { ageMs: 6_000 };
 
 function statusOf(
   index: number,
@@ -27,7 +29,7 @@ function statusOf(
   };
 }
 
-const viewOf = (probes: readonly Probe[], ageMs = 0) =>
+const viewOf = (probes: readonly Probe[], evidence: Evidence = { ageMs: 0 }) =>
   liveViewOf(
     probes.map(
       (probe, index): Probed => ({
@@ -35,20 +37,60 @@ const viewOf = (probes: readonly Probe[], ageMs = 0) =>
         probe,
       }),
     ),
-    ageMs,
+    evidence,
   );
 const statesOf = ({ members }: ReturnType<typeof viewOf>) => members.map(({ state }) => state);
 
+const all = () => KEYS.map((_, index) => statusOf(index));
+
 it("does not count a member that has just signed and no longer responds", () => {
-  const view = viewOf([
-    statusOf(0),
-    statusOf(1, { height: 98 }),
-    { failure: "refused" },
-    "pending",
-  ]);
-  expect(statesOf(view)).toEqual(["Signing", "Signing", "No response", "Checking"]);
-  expect(view.chain).toMatchObject({ height: 100, isHalted: false, quorum: { signing: 3 } });
+  const view = viewOf([statusOf(0), statusOf(1, { height: 98 }), { failure: "" }, statusOf(3)]);
+  expect(statesOf(view)).toEqual(["Signing", "Signing", "No response", "Signing"]);
+  expect(view.chain).toMatchObject({ height: 100, state: "Deciding", quorum: { signing: 3 } });
   expect(view.members[1]?.position?.lag).toBe(2);
+});
+
+it.each([
+  [0, "Unknown"],
+  [12_000, "Halted"],
+])("takes a member that is still asked for unknown, %d ms after a block", (ageMs, state) => {
+  const view = viewOf([statusOf(0), statusOf(1), { failure: "" }, "pending"], { ageMs });
+  expect(view.chain).toMatchObject({ state, quorum: { signing: 2, unknown: 1 } });
+  expect(view.members.map(({ tone }) => tone)).not.toContain("good");
+});
+
+it("shows nothing as healthy without the age of the newest block, or without a block", () => {
+  const undated = viewOf(all(), {});
+  expect(undated.chain).toMatchObject({ state: "Unknown", quorum: { signing: 0, unknown: 4 } });
+  const unstarted = viewOf([statusOf(0, { height: 0 })], HALTED);
+  expect(unstarted.chain?.state).toBe("NotStarted");
+  for (const { tone } of [...undated.members, ...unstarted.members]) expect(tone).not.toBe("good");
+});
+
+it("counts only one part of a split network, if the parts have all validators", () => {
+  const parts = [
+    ["val-0", "val-1"],
+    ["val-2", "val-3"],
+  ];
+  expect(viewOf(all(), { ...HALTED, parts }).chain).toMatchObject({
+    parts,
+    quorum: { signing: 2 },
+  });
+  const ofOneParty = viewOf(all().slice(0, 3), { ...HALTED, parts }).chain;
+  expect(ofOneParty).toMatchObject({ parts: undefined, quorum: { signing: 3, unknown: 1 } });
+  const returned = viewOf(all(), { ...HALTED, parts: [["val-0"], ["val-1"]] }).chain;
+  expect(returned).toMatchObject({ parts: undefined, quorum: { signing: 4 } });
+});
+
+it("takes a planned absence for no failure", () => {
+  const shown = (absence: Absence) => {
+    const facts = { name: "val-0", role: "Validator", absence } as const;
+    const { tone, state, detail } =
+      liveViewOf([{ facts, probe: { failure: "it has no pod" } }], {}).members[0] ?? {};
+    return [tone, state, detail];
+  };
+  expect(shown({ plan: "Restarting", detail: "" })).toEqual(["busy", "Restarting", ""]);
+  expect(shown({ detail: "Crashing" })).toEqual(["bad", "No response", "Crashing"]);
 });
 
 it("counts validators of other parties by their signatures", () => {
@@ -75,15 +117,15 @@ it("counts in a halt who can sign, not who did", () => {
       statusOf(2, { signed, notSigning: "lost" }),
       { failure: "" },
     ],
-    6_000,
+    HALTED,
   );
-  expect(view.chain).toMatchObject({ isHalted: true, quorum: { signing: 2 } });
+  expect(view.chain).toMatchObject({ state: "Halted", quorum: { signing: 2 } });
   expect(statesOf(view)).toEqual(["Waiting", "Waiting", "Not signing", "No response"]);
 });
 
 it("shows no validator as signing once too few respond, before that counts as a halt", () => {
   const view = viewOf([statusOf(0), statusOf(1), { failure: "" }, { failure: "" }]);
-  expect(view.chain?.isHalted).toBe(false);
+  expect(view.chain?.state).toBe("NoQuorum");
   expect(statesOf(view)).toEqual(["Waiting", "Waiting", "No response", "No response"]);
 });
 

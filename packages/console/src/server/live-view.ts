@@ -1,8 +1,9 @@
-// Judges a chain and its members from their responses to /status. Pure.
+// Judges a chain and its members from their responses to /status. Only a response makes a member count as signing,
+// and only a recent block with a known quorum makes a chain count as deciding. Pure.
 
 import { LATENCY_PREFIX } from "@timecoin/chaos/plan/runner-protocol";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
-import { type ChainView, isStopped, type MemberFacts, type MemberView, type Tone } from "../api.ts";
+import type { ChainState, ChainView, MemberFacts, MemberView, Quorum, Tone } from "../api.ts";
 
 /** "pending": it has not been asked for long enough to say. */
 export type Probe = NodeStatus | { readonly failure: string } | "pending";
@@ -23,48 +24,63 @@ export const statusIn = (probe: Probe): NodeStatus | undefined =>
 
 const maySign = ({ self }: NodeStatus): boolean => self.validator && self.notSigning === null;
 
-/**
- * The validators that signed lately, less the members that do not respond. A halted chain has no recent signatures, so
- * there every member counts that is ready to sign.
- */
-function signersOf(
-  members: readonly Probed[],
-  height: number,
-  isHalted: boolean,
-): ReadonlySet<string> {
-  const signers = new Set<string>();
-  for (const status of members.flatMap(({ probe }) => statusIn(probe) ?? [])) {
-    if (status.height >= height - NEAR_BLOCKS)
-      for (const key of status.validators.signedRecently) signers.add(key);
-    if (isHalted && maySign(status) && status.self.publicKey !== null)
-      signers.add(status.self.publicKey);
-  }
-  for (const { facts, probe } of members) {
-    const status = statusIn(probe);
-    const isOut = status === undefined ? probe !== "pending" : !maySign(status);
-    if (isOut) signers.delete(status?.self.publicKey ?? facts.publicKey ?? "");
-  }
+const keyOf = ({ facts, probe }: Probed): string =>
+  statusIn(probe)?.self.publicKey ?? facts.publicKey ?? "";
+
+function isReady({ probe }: Probed): boolean {
+  const status = statusIn(probe);
+  return status !== undefined && maySign(status);
+}
+
+/** The validators that signed lately, less the members that have not responded that they can sign. */
+function signersOf(members: readonly Probed[], height: number): ReadonlySet<string> {
+  const near = members
+    .flatMap(({ probe }) => statusIn(probe) ?? [])
+    .filter((status) => status.height >= height - NEAR_BLOCKS);
+  const signers = new Set(near.flatMap(({ validators }) => validators.signedRecently));
+  for (const member of members) if (!isReady(member)) signers.delete(keyOf(member));
   return signers;
+}
+
+type Count = Pick<Quorum, "signing" | "unknown">;
+
+const isValidator = ({ facts, probe }: Probed): boolean =>
+  statusIn(probe)?.self.validator ?? facts.role === "Validator";
+
+const countPending = (members: readonly Probed[]): number =>
+  members.filter((member) => member.probe === "pending" && isValidator(member)).length;
+
+/**
+ * Without recent signatures, the members count that are ready to sign, and of a split network only one part. Nothing is
+ * known of the validators that others run, and those may also connect the parts.
+ */
+function countReady(
+  members: readonly Probed[],
+  total: number,
+  parts: ChainView["parts"] = [],
+): Count & Pick<ChainView, "parts"> {
+  const ready = members.filter(isReady).map(({ facts }) => facts.name);
+  const others = Math.max(0, total - members.filter(isValidator).length);
+  const unknown = others + countPending(members);
+  const isCovered = ready.every((name) => parts.some((part) => part.includes(name)));
+  if (unknown > 0 || !isCovered || parts.length < 2) return { signing: ready.length, unknown };
+  const sizes = parts.map((part) => part.filter((name) => ready.includes(name)).length);
+  return { signing: Math.max(...sizes), unknown, parts };
 }
 
 type State = readonly [tone: Tone, state: string, detail: string];
 
-/** These are wanted. */
-const STOPPED = new Set(["Fenced", "Suspended", "Stopping"]);
-
-function silentState({ trouble }: MemberFacts, failure: string): State {
-  if (trouble === undefined) return ["bad", "No response", failure];
-  const { reason, message } = trouble;
-  return STOPPED.has(reason)
-    ? ["open", reason, reason === "Fenced" ? "it is stopped on purpose" : message]
-    : ["bad", "No response", `${reason}: ${message}`];
+function silentState({ absence }: MemberFacts, failure: string): State {
+  if (absence?.plan === undefined) return ["bad", "No response", absence?.detail ?? failure];
+  const { plan, detail } = absence;
+  return [plan === "Starting" || plan === "Restarting" ? "busy" : "open", plan, detail];
 }
 
 function respondingState(
   facts: MemberFacts,
   status: NodeStatus,
   signs: boolean,
-  isWaiting: boolean,
+  chain: ChainState,
 ): State {
   const { self, sync, draining } = status;
   if (sync.state === "starting") return ["busy", "Starting", sync.joining ?? ""];
@@ -74,7 +90,9 @@ function respondingState(
   if (facts.role === "FullNode") return ["good", "Serving", ""];
   if (!self.validator) return ["open", "Not voting", "it is joining, has left, or was ejected"];
   if (self.notSigning !== null) return ["bad", "Not signing", self.notSigning];
-  if (isWaiting) return ["open", "Waiting", `in round ${status.round}, at ${status.step}`];
+  if (chain === "Unknown") return ["unknown", "Responding", ""];
+  if (chain !== "Deciding")
+    return ["open", "Waiting", `in round ${status.round}, at ${status.step}`];
   return signs
     ? ["good", "Signing", ""]
     : ["open", "Not signing", "the last three certificates lack it"];
@@ -85,19 +103,14 @@ function memberView(
   chain: ChainView | undefined,
   signers: ReadonlySet<string>,
 ): MemberView {
-  if (probe === "pending") return { ...facts, tone: "busy", state: "Checking", detail: "" };
+  if (probe === "pending") return { ...facts, tone: "unknown", state: "Checking", detail: "" };
   if ("failure" in probe) {
     const [tone, state, detail] = silentState(facts, probe.failure);
     return { ...facts, tone, state, detail };
   }
   const { height, blockHash, round, step, peers, version, self, faults } = probe;
   const signs = signers.has(self.publicKey ?? "");
-  const [tone, state, detail] = respondingState(
-    facts,
-    probe,
-    signs,
-    chain !== undefined && isStopped(chain),
-  );
+  const [tone, state, detail] = respondingState(facts, probe, signs, chain?.state ?? "Unknown");
   const kinds = faults.filter(({ id }) => !id.startsWith(LATENCY_PREFIX)).map(({ kind }) => kind);
   const injected = kinds.length === 0 ? "" : `injected faults: ${[...new Set(kinds)].join(", ")}`;
   const { signer } = self;
@@ -124,26 +137,42 @@ function memberView(
 export const highestOf = (members: readonly Probed[]): NodeStatus | undefined =>
   members.flatMap(({ probe }) => statusIn(probe) ?? []).toSorted((a, b) => b.height - a.height)[0];
 
-/** @param ageMs since the highest block. */
+/** What the console knows besides the members' responses. */
+export interface Evidence {
+  /** Since the highest block. */
+  readonly ageMs?: number | undefined;
+  /** The groups of members that reach each other. */
+  readonly parts?: ChainView["parts"];
+}
+
+function judgeChain(
+  members: readonly Probed[],
+  { genesisHash, height, emptyBlockIntervalMs, validators }: NodeStatus,
+  signers: number,
+  { ageMs, parts }: Evidence,
+): ChainView {
+  // Each validator has one vote.
+  const { total, quorum: needed } = validators;
+  const chainWith = (state: ChainState, count: ReturnType<typeof countReady>): ChainView => {
+    const signing = Math.min(count.signing, total);
+    const quorum = { total, needed, signing, unknown: Math.min(count.unknown, total - signing) };
+    return { genesisHash, height, state, ageMs, quorum, parts: count.parts };
+  };
+  if (height === 0) return chainWith("NotStarted", countReady(members, total));
+  if (ageMs === undefined) return chainWith("Unknown", { signing: 0, unknown: total });
+  if (ageMs > Math.max(MIN_HALT_MS, HALT_INTERVALS * emptyBlockIntervalMs))
+    return chainWith("Halted", countReady(members, total, parts));
+  const count = { signing: signers, unknown: countPending(members) };
+  if (signers >= needed) return chainWith("Deciding", count);
+  return chainWith(signers + count.unknown < needed ? "NoQuorum" : "Unknown", count);
+}
+
 export function liveViewOf(
   members: readonly Probed[],
-  ageMs: number,
+  evidence: Evidence,
 ): { readonly chain: ChainView | undefined; readonly members: readonly MemberView[] } {
   const highest = highestOf(members);
-  if (highest === undefined)
-    return {
-      chain: undefined,
-      members: members.map((member) => memberView(member, undefined, new Set())),
-    };
-  const { genesisHash, height, emptyBlockIntervalMs, validators } = highest;
-  const isHalted = ageMs > Math.max(MIN_HALT_MS, HALT_INTERVALS * emptyBlockIntervalMs);
-  const signers = signersOf(members, height, isHalted);
-  // Each validator has one vote.
-  const quorum = {
-    total: validators.total,
-    needed: validators.quorum,
-    signing: Math.min(signers.size, validators.total),
-  };
-  const chain = { genesisHash, height, ageMs, isHalted, quorum };
+  const signers = signersOf(members, highest?.height ?? 0);
+  const chain = highest && judgeChain(members, highest, signers.size, evidence);
   return { chain, members: members.map((member) => memberView(member, chain, signers)) };
 }

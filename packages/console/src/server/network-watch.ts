@@ -5,10 +5,12 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { metricSamples } from "@timecoin/runtime/pure/prometheus-text";
 import { parseJson } from "@timecoin/sdk/client/http";
 import { pause } from "@timecoin/sdk/client/pause";
-import { listOf, requestOf } from "@timecoin/sdk/client/rpc-client";
+import { requestOf } from "@timecoin/sdk/client/rpc-client";
 import pLimit from "p-limit";
 import * as z from "zod";
-import type { FinalityCounters, Link, LinkMatrix, NetworkFacts, NetworkView } from "../api.ts";
+import type { FinalityCounters, LinkMatrix, NetworkFacts, NetworkView } from "../api.ts";
+import { HeadAge } from "./head-age.ts";
+import { findParts, judgeLinks } from "./links.ts";
 import { highestOf, liveViewOf, type Probed, statusIn } from "./live-view.ts";
 import { MemberLink } from "./member-link.ts";
 import { sharedReads } from "./shared-reads.ts";
@@ -23,13 +25,25 @@ const PARALLEL = 8;
 /** The member that serves calls is kept while it is this close to the highest. */
 const MAX_LAG = 5;
 const READ = { timeoutMs: 3_000, maxAnswerBytes: 2 * 1024 * 1024 };
-/** After a longer gap between two views, the time of a new block is not known. */
-const WATCH_GAP_MS = 3_000;
+/** Longer than VIEW_WAIT_MS, because the member has just responded. */
+const BLOCK_TIME_WAIT_MS = 1_000;
 
 const PEERS_CALL = JSON.stringify(requestOf("getpeerinfo", []));
-const Peers = z.object({
-  result: listOf(z.object({ id: z.string(), pingMs: z.number().optional() })),
+const CHAIN_CALL = JSON.stringify(requestOf("getblockchaininfo", []));
+const NewestBlock = z.object({
+  result: z.object({ bestblockhash: z.string(), timeMs: z.number() }),
 });
+
+interface ReadLinks extends Omit<LinkMatrix, "ageMs"> {
+  readonly atMs: number;
+}
+
+/** The result of `work`, or undefined after `waitMs`. The work goes on. */
+async function within<T>(waitMs: number, work: Promise<T>): Promise<T | undefined> {
+  const done = new AbortController();
+  const late = pause(waitMs, done.signal).then(() => undefined);
+  return await Promise.race([work, late]).finally(() => done.abort());
+}
 
 export interface Serving {
   readonly name: string;
@@ -42,11 +56,13 @@ export class NetworkWatch {
   readonly #links = new Map<string, MemberLink>();
   readonly #readFinality = sharedReads(FINALITY_MS, (name) => this.#finalityAt(name));
   #readLinks:
-    | { readonly members: number; readonly read: (key: string) => Promise<LinkMatrix> }
+    | { readonly members: string; readonly read: (key: string) => Promise<ReadLinks> }
     | undefined;
   #finality: FinalityCounters | undefined;
   #serving: string | undefined;
-  #head = { height: -1, sinceMs: 0, seenAtMs: -Infinity };
+  #lastLinks: ReadLinks | undefined;
+  readonly #head = new HeadAge();
+  readonly #readBlockTime = sharedReads(0, (name) => this.#dateBlockAt(name));
 
   constructor(source: ConsoleSource, id: string) {
     this.#source = source;
@@ -66,30 +82,41 @@ export class NetworkWatch {
       link.close();
       this.#links.delete(name);
     }
-    const done = new AbortController();
-    await Promise.race([
-      Promise.all(members.map(({ name }) => this.#linkTo(name).refresh())),
-      pause(waitMs, done.signal),
-    ]);
-    done.abort();
+    await within(waitMs, Promise.all(members.map(({ name }) => this.#linkTo(name).refresh())));
     return members.map((facts) => ({ facts, probe: this.#linkTo(facts.name).probe }));
   }
 
-  /** By this machine's clock if it saw the block arrive, because a member's clock may be wrong. */
-  #ageMs(members: readonly Probed[]): number {
+  /** Undefined if the member does not respond, which its state shows. */
+  async #ask(member: string, call: string): Promise<unknown> {
+    const response = await this.#linkTo(member)
+      .rpc.send("/", READ, call)
+      .catch(() => undefined);
+    return parseJson(response?.text ?? "");
+  }
+
+  async #dateBlockAt(member: string): Promise<void> {
+    const block = NewestBlock.safeParse(await this.#ask(member, CHAIN_CALL)).data?.result;
+    if (block === undefined) return;
+    const ageMs = Math.max(0, Date.now() - block.timeMs);
+    this.#head.date({ blockHash: block.bestblockhash }, performance.now() - ageMs);
+  }
+
+  /** The block's own time is the second choice, because this machine's clock may differ from the chain's. */
+  async #ageMs(members: readonly Probed[]): Promise<number | undefined> {
+    this.#head.observe(members, performance.now());
     const highest = highestOf(members);
-    if (highest === undefined) return 0;
-    const nowMs = performance.now();
-    const { height, sinceMs, seenAtMs } = this.#head;
-    const claimedMs = Math.max(0, Date.now() - (highest.lastCommitAtMs ?? Date.now()));
-    const isWatched = nowMs - seenAtMs < WATCH_GAP_MS;
-    const ageMs = isWatched ? (highest.height > height ? 0 : nowMs - sinceMs) : claimedMs;
-    this.#head = {
-      height: isWatched ? Math.max(height, highest.height) : highest.height,
-      sinceMs: nowMs - ageMs,
-      seenAtMs: nowMs,
-    };
-    return Math.round(ageMs);
+    const holder = members.find(({ probe }) => probe === highest);
+    if (highest === undefined || holder === undefined) return undefined;
+    if (this.#head.ageMs(highest, performance.now()) === undefined)
+      await within(BLOCK_TIME_WAIT_MS, this.#readBlockTime(holder.facts.name));
+    return this.#head.ageMs(highest, performance.now());
+  }
+
+  /** Undefined unless the links were read in the last two periods. */
+  #parts(members: number): readonly string[][] | undefined {
+    const links = this.#lastLinks;
+    const maxAgeMs = 2 * linksPeriodMs(members) + READ.timeoutMs;
+    return links && performance.now() - links.atMs < maxAgeMs ? findParts(links) : undefined;
   }
 
   #choose(members: readonly Probed[]): string | undefined {
@@ -112,13 +139,16 @@ export class NetworkWatch {
   async outline(): Promise<NetworkView> {
     const facts = await this.#source.network(this.#id);
     const pending = facts.members.map((member): Probed => ({ facts: member, probe: "pending" }));
-    return { ...facts, ...liveViewOf(pending, 0), finality: undefined };
+    return { ...facts, ...liveViewOf(pending, {}), finality: undefined };
   }
 
   async view(): Promise<NetworkView> {
     const facts = await this.#source.network(this.#id);
     const probed = await this.#probe(facts, VIEW_WAIT_MS);
-    const { chain, members } = liveViewOf(probed, this.#ageMs(probed));
+    const evidence = { ageMs: await this.#ageMs(probed), parts: this.#parts(probed.length) };
+    const { chain, members } = liveViewOf(probed, evidence);
+    // The links may explain a halt. A later view has them.
+    if (chain?.state === "Halted") void this.#freshLinks(facts);
     const serving = this.#choose(probed);
     if (serving !== undefined)
       void this.#readFinality(serving).then((counters) => {
@@ -136,10 +166,13 @@ export class NetworkWatch {
   /** The member that takes the pages' calls. @throws CodedError CONSOLE_NO_MEMBER */
   async serving(): Promise<Serving> {
     const facts = await this.#source.network(this.#id);
-    const name =
-      this.#choose(await this.#probe(facts, 0)) ??
-      this.#choose(await this.#probe(facts, READ.timeoutMs));
-    if (name !== undefined) return { name, link: this.#linkTo(name) };
+    for (let waitMs = 0; ; waitMs = VIEW_WAIT_MS) {
+      const probed = await this.#probe(facts, waitMs);
+      const name = this.#choose(probed);
+      if (name !== undefined) return { name, link: this.#linkTo(name) };
+      // No member stays pending for more than a few seconds.
+      if (waitMs > 0 && probed.every(({ probe }) => probe !== "pending")) break;
+    }
     throw new CodedError(
       "CONSOLE_NO_MEMBER",
       `no member of ${facts.name} responds and has caught up`,
@@ -166,35 +199,33 @@ export class NetworkWatch {
   }
 
   async links(): Promise<LinkMatrix> {
-    const members = (await this.#source.network(this.#id)).members.length;
-    if (this.#readLinks?.members !== members)
-      this.#readLinks = {
-        members,
-        read: sharedReads(linksPeriodMs(members), () => this.#askLinks()),
-      };
-    return await this.#readLinks.read("");
+    const { atMs, ...links } = await this.#freshLinks(await this.#source.network(this.#id));
+    return { ...links, ageMs: Math.round(performance.now() - atMs) };
   }
 
-  async #askLinks(): Promise<LinkMatrix> {
-    const members = await this.#probe(await this.#source.network(this.#id), VIEW_WAIT_MS);
+  /** It never rejects. */
+  #freshLinks(facts: NetworkFacts): Promise<ReadLinks> {
+    const members = facts.members.map(({ name, nodeId }) => `${name} ${nodeId}`).join();
+    if (this.#readLinks?.members !== members) {
+      const periodMs = linksPeriodMs(facts.members.length);
+      this.#readLinks = { members, read: sharedReads(periodMs, () => this.#askLinks(facts)) };
+    }
+    return this.#readLinks.read("");
+  }
+
+  async #askLinks(network: NetworkFacts): Promise<ReadLinks> {
+    const atMs = performance.now();
+    const members = await this.#probe(network, VIEW_WAIT_MS);
     const ids = members.map(
       ({ facts, probe }) => statusIn(probe)?.self.nodeId ?? facts.nodeId ?? "",
     );
-    const rows = await pLimit(PARALLEL).map(members, async ({ facts, probe }) => {
-      if (probe !== "pending" && "failure" in probe) return null;
-      const response = await this.#linkTo(facts.name)
-        .rpc.send("/", READ, PEERS_CALL)
-        .catch(() => undefined);
-      const peers = Peers.safeParse(parseJson(response?.text ?? "")).data?.result;
-      const links = new Map(
-        peers?.map(({ id, pingMs }): [string, Link] => [
-          id,
-          pingMs === undefined ? "linked" : Math.round(10 * pingMs) / 10,
-        ]),
-      );
-      return peers === undefined ? null : ids.map((id) => links.get(id) ?? null);
-    });
-    return { names: members.map(({ facts }) => facts.name), rows };
+    const rows = await pLimit(PARALLEL).map(members, async ({ facts, probe }) =>
+      probe !== "pending" && "failure" in probe
+        ? null
+        : judgeLinks(await this.#ask(facts.name, PEERS_CALL), ids),
+    );
+    this.#lastLinks = { names: members.map(({ facts }) => facts.name), rows, atMs };
+    return this.#lastLinks;
   }
 
   close(): void {

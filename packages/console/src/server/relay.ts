@@ -1,10 +1,11 @@
 // Passes a page's calls and subscriptions on to a member. Only the listed methods pass, and none of them changes
-// anything. A WebSocket carries only subscriptions, so its bytes pass unread.
+// anything, so a call that one member leaves without a response goes to the next. A WebSocket carries only subscriptions, so its bytes pass unread.
 
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { CodedError, ERRORS } from "@timecoin/protocol/types/errors";
 import { boundedText, parseJson } from "@timecoin/sdk/client/http";
+import { pause } from "@timecoin/sdk/client/pause";
 import * as z from "zod";
 import { failureOf } from "./dial-agent.ts";
 import type { NetworkWatch } from "./network-watch.ts";
@@ -40,6 +41,45 @@ const Batch = z.tuple([Call.extend({ method: z.literal("getblockchaininfo") }), 
 const MAX_CALL_BYTES = 4 * 1024;
 /** A node's responses have at most 8 MiB. */
 const CALL = { timeoutMs: 10_000, maxAnswerBytes: 9 * 1024 * 1024 };
+/** How often a waiting call checks whether another member has taken over. */
+const CHECK_MS = 500;
+
+/** Resolves once `name` no longer serves, or `signal` is aborted. */
+async function untilReplaced(
+  watch: NetworkWatch,
+  name: string,
+  signal: AbortSignal,
+): Promise<void> {
+  for (let serving: string | undefined = name; serving === name;) {
+    await pause(CHECK_MS, signal);
+    if (signal.aborted) return;
+    // Without a replacement, the slow member may still respond.
+    serving = (await watch.serving().catch(() => ({ name }))).name;
+  }
+}
+
+/** @throws CodedError CONSOLE_NO_MEMBER or RPC_UNREACHABLE */
+async function sendToAnyMember(watch: NetworkWatch, call: string): Promise<string> {
+  const deadlineMs = performance.now() + CALL.timeoutMs;
+  for (;;) {
+    const { name, link } = await watch.serving();
+    const attempt = new AbortController();
+    const { signal } = attempt;
+    void untilReplaced(watch, name, signal).then(() => attempt.abort());
+    try {
+      return (await link.rpc.send("/", { ...CALL, signal }, call)).text;
+    } catch (cause) {
+      if (performance.now() >= deadlineMs)
+        throw new CodedError("RPC_UNREACHABLE", `${name}: ${failureOf(cause)}`, {
+          cause,
+          action: ERRORS.CONSOLE_NO_MEMBER.action,
+        });
+      await pause(CHECK_MS, signal);
+    } finally {
+      attempt.abort();
+    }
+  }
+}
 
 /** The member's response, as JSON text. */
 export async function relayCall(watch: NetworkWatch, request: IncomingMessage): Promise<string> {
@@ -50,15 +90,7 @@ export async function relayCall(watch: NetworkWatch, request: IncomingMessage): 
       "CONSOLE_FORBIDDEN",
       `the console passes on one call of ${READ_METHODS.join(", ")}`,
     );
-  const { name, link } = await watch.serving();
-  try {
-    return (await link.rpc.send("/", CALL, JSON.stringify(call))).text;
-  } catch (cause) {
-    throw new CodedError("RPC_UNREACHABLE", `${name}: ${failureOf(cause)}`, {
-      cause,
-      action: ERRORS.CONSOLE_NO_MEMBER.action,
-    });
-  }
+  return await sendToAnyMember(watch, JSON.stringify(call));
 }
 
 /** The page's own headers stay here: its Origin would be refused, and its path has the token. */

@@ -3,12 +3,14 @@
 
 import type { Payment } from "@timecoin/sdk";
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { unlessMissing } from "../chain.ts";
 import { coins, dateTime, whole } from "../format.ts";
 import { useLoad } from "../load.ts";
 import { Copyable } from "../parts/copy.tsx";
+import { Held } from "../parts/held.tsx";
 import { Loaded } from "../parts/loaded.tsx";
+import { PageButton } from "../parts/pager.tsx";
 import { Empty, Facts, Panel, Table } from "../parts/panel.tsx";
 import {
   Addresses,
@@ -90,22 +92,17 @@ function History({ open, address }: InNetwork & { readonly address: string }): J
     POLL_MS,
   );
   const next = load.data?.next ?? null;
-  const pager = (after !== null || next !== null) && (
+  // The pager stays while a page loads, and with it the keyboard's focus.
+  const hasPages = useRef(false);
+  hasPages.current ||= next !== null;
+  const pager = hasPages.current && (
     <>
-      <button
-        type="button"
-        disabled={after === null}
-        onClick={() => setCursors(cursors.slice(0, -1))}
-      >
+      <PageButton isOff={after === null} onPress={() => setCursors(cursors.slice(0, -1))}>
         Newer
-      </button>
-      <button
-        type="button"
-        disabled={next === null}
-        onClick={() => next && setCursors([...cursors, next])}
-      >
+      </PageButton>
+      <PageButton isOff={next === null} onPress={() => next && setCursors([...cursors, next])}>
         Older
-      </button>
+      </PageButton>
     </>
   );
   return (
@@ -122,11 +119,15 @@ function History({ open, address }: InNetwork & { readonly address: string }): J
             {payments.length === 0 ? (
               <Empty>No payment is known.</Empty>
             ) : (
-              <Table label="History" columns={COLUMNS} isWrapped>
-                {payments.map((payment) => (
-                  <Row key={payment.cursor} open={open} payment={payment} />
-                ))}
-              </Table>
+              <Held items={payments}>
+                {(held) => (
+                  <Table label="History" columns={COLUMNS} isWrapped>
+                    {held.map((payment) => (
+                      <Row key={payment.cursor} open={open} payment={payment} />
+                    ))}
+                  </Table>
+                )}
+              </Held>
             )}
           </>
         )}

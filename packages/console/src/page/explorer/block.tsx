@@ -78,7 +78,9 @@ export function Block({ open, id }: InNetwork & { readonly id: string }): JSX.El
           </nav>
         )}
       </PageHeading>
-      <Loaded load={load}>{(block) => <Details open={open} block={block} />}</Loaded>
+      <Loaded load={load}>
+        {(block) => <Details key={block.hash} open={open} block={block} />}
+      </Loaded>
     </>
   );
 }

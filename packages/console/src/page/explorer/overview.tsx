@@ -5,6 +5,7 @@ import { useRef } from "preact/hooks";
 import { ago, clockTime, coins, whole } from "../format.ts";
 import { useLoad } from "../load.ts";
 import { Copyable } from "../parts/copy.tsx";
+import { Held } from "../parts/held.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Facts, Panel, Table } from "../parts/panel.tsx";
 import { KEPT_BLOCKS, type RecentBlock } from "../recent-blocks.ts";
@@ -65,12 +66,11 @@ function NewestBlocks({
   if (blocks.length === 0) return <Empty>The chain has no block yet.</Empty>;
   return (
     <Table label="Newest blocks" columns={["Height", "Time", "Leader", "#Payments"]}>
-      {/* Rows stay and get new contents, so that the keyboard's focus stays too. */}
       {blocks
         .slice(-ROWS)
         .toReversed()
-        .map(({ height, timeMs, leader, payments }, row) => (
-          <tr key={row}>
+        .map(({ height, timeMs, leader, payments }) => (
+          <tr key={height}>
             <th scope="row">
               <BlockLink open={open} height={height} />
             </th>
@@ -98,7 +98,9 @@ export function Overview({ open }: InNetwork): JSX.Element {
       <div class="halves uneven">
         <Panel title="Newest blocks">
           <Loaded load={open.recent}>
-            {({ blocks }) => <NewestBlocks open={open} blocks={blocks} />}
+            {({ blocks }) => (
+              <Held items={blocks}>{(held) => <NewestBlocks open={open} blocks={held} />}</Held>
+            )}
           </Loaded>
         </Panel>
         <Panel title="Newest payments">

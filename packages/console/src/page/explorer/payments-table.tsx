@@ -5,8 +5,10 @@ import type { Methods } from "@timecoin/sdk";
 import type { JSX } from "preact";
 import type { Chain } from "../chain.ts";
 import { coins } from "../format.ts";
+import { Held } from "../parts/held.tsx";
 import { Table } from "../parts/panel.tsx";
 import { Addresses, type InNetwork, References, TransactionLink } from "./links.tsx";
+import { findPaid } from "./payment-parts.ts";
 import { RequestLabel } from "./request.tsx";
 
 export type FoundTransaction = Methods["gettransaction"]["result"];
@@ -30,9 +32,7 @@ function Row({
   found: { txid, vin, vout, request },
 }: InNetwork & { readonly found: FoundTransaction }): JSX.Element {
   const senders = vin.flatMap(({ address }) => address ?? []);
-  const others = vout.filter(({ address }) => !senders.includes(address));
-  // Without another receiver or a request, it is a payment to its sender.
-  const paid = others.length === 0 && request === undefined ? vout : others;
+  const paid = findPaid({ vin, vout });
   const moved = [...paid, ...(request?.bond ? [request.bond] : [])];
   const sum = moved.reduce((total, { satoshi }) => total + BigInt(satoshi), 0n);
   return (
@@ -45,10 +45,11 @@ function Row({
       </td>
       <td data-label={request === undefined ? "to" : undefined}>
         {request && <RequestLabel open={open} request={request} />}{" "}
+        {paid.length === 0 && request === undefined && <span class="soft">itself</span>}
         {paid.length > 0 && (
           <Addresses open={open} addresses={paid.map(({ address }) => address)} />
         )}
-        <References open={open} references={others.flatMap(({ reference }) => reference ?? [])} />
+        <References open={open} references={paid.flatMap(({ reference }) => reference ?? [])} />
       </td>
       <td class="number key">{moved.length === 0 ? "–" : coins(formatTime(sum))}</td>
     </tr>
@@ -60,10 +61,14 @@ export function PaymentsTable({
   transactions,
 }: InNetwork & { readonly transactions: readonly FoundTransaction[] }): JSX.Element {
   return (
-    <Table label="Payments" columns={["Transaction", "From", "To", "#Amount"]} isWrapped>
-      {transactions.map((found) => (
-        <Row key={found.txid} open={open} found={found} />
-      ))}
-    </Table>
+    <Held items={transactions}>
+      {(held) => (
+        <Table label="Payments" columns={["Transaction", "From", "To", "#Amount"]} isWrapped>
+          {held.map((found) => (
+            <Row key={found.txid} open={open} found={found} />
+          ))}
+        </Table>
+      )}
+    </Held>
   );
 }

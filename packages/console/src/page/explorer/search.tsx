@@ -1,4 +1,4 @@
-// Finds what a text names: a height, a block hash, a transaction id, an address, a reference or a validator.
+// Finds what a text names: the genesis, a height, a block hash, a transaction id, an address, a reference or a validator.
 
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import type { JSX } from "preact";
@@ -37,7 +37,9 @@ export function SearchForm({ id }: { readonly id: string }): JSX.Element {
 /** Null if it names nothing. */
 async function find({ chain, view, nameOf }: OpenNetwork, text: string): Promise<Path | null> {
   const hash = plainHex(text);
+  if (text === "0" || text.toLowerCase() === "genesis") return ["genesis"];
   if (/^[0-9a-f]{64}$/.test(hash)) {
+    if (hash === (await chain.network()).genesisHash) return ["genesis"];
     if (await unlessMissing(chain.call("getblock", { block: hash }))) return ["blocks", hash];
     if (await unlessMissing(chain.call("gettransaction", { txid: hash })))
       return ["transactions", hash];

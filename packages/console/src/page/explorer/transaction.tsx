@@ -1,6 +1,9 @@
 // One transaction, pending or final.
 
+import { formatTime } from "@timecoin/protocol/codec/amount";
+import type { Payment } from "@timecoin/sdk";
 import type { JSX } from "preact";
+import type { Chain } from "../chain.ts";
 import { coins, dateTime, whole } from "../format.ts";
 import { useLoad } from "../load.ts";
 import { Copyable } from "../parts/copy.tsx";
@@ -16,36 +19,67 @@ import {
   ReferenceLink,
   TransactionLink,
 } from "./links.tsx";
+import { explainSpending, findPaid, type Input, isOriginOpen } from "./payment-parts.ts";
 import type { FoundTransaction } from "./payments-table.tsx";
 import { Proof } from "./proof.tsx";
 import { RequestPanel } from "./request.tsx";
 
 const POLL_MS = 3_000;
+/** How far the origins of coins are searched for. */
+const [MAX_OWNERS, MAX_PAYMENTS] = [4, 1_000];
 
 type Props = InNetwork & { readonly found: FoundTransaction };
 
-function Inputs({ open, found: { vin } }: Props): JSX.Element {
+/** The payments up to this one of those owners whose coins the member does not explain. */
+async function readHistory(chain: Chain, found: FoundTransaction): Promise<readonly Payment[]> {
+  const unexplained = found.vin.filter((input) => isOriginOpen(found, input));
+  const owners = [...new Set(unexplained.flatMap(({ address }) => address ?? []))];
+  const fromHeight = found.finality.height ?? null;
+  const pages = owners
+    .slice(0, MAX_OWNERS)
+    .map((address) =>
+      chain.call("listpayments", { address, fromHeight, order: "desc", limit: MAX_PAYMENTS }),
+    );
+  return (await Promise.all(pages)).flatMap(({ payments }) => payments);
+}
+
+const Amount = ({ satoshi }: { readonly satoshi: bigint | undefined }): JSX.Element =>
+  satoshi === undefined ? <span class="soft">not known</span> : <>{coins(formatTime(satoshi))}</>;
+
+/** It links only to what is known to have a page. */
+function Origin({
+  open,
+  input: { txid, origin },
+}: InNetwork & { readonly input: Input }): JSX.Element {
+  if (txid === open.view.chain?.genesisHash) return <>genesis</>;
+  if (origin === undefined) return <Copyable name="id" text={txid} />;
+  if (origin.kind !== "payout") return <TransactionLink open={open} txid={txid} />;
+  return (
+    <>
+      payout in block <BlockLink open={open} height={origin.height ?? 0} />
+    </>
+  );
+}
+
+function Inputs({ open, inputs }: InNetwork & { readonly inputs: readonly Input[] }): JSX.Element {
   return (
     <Panel title="Spends">
       <Table label="Inputs" columns={["Coin", "Owner", "#Amount"]} isWrapped>
-        {vin.map(({ txid: maker, vout: index, address, amount }) => (
-          <tr key={`${maker}:${index}`}>
+        {inputs.map((input) => (
+          <tr key={`${input.txid}:${input.index}`}>
             <th scope="row" class="whole">
-              {maker === open.view.chain?.genesisHash ? (
-                "genesis"
-              ) : (
-                <TransactionLink open={open} txid={maker} />
-              )}{" "}
-              <span class="soft">#{index}</span>
+              <Origin open={open} input={input} /> <span class="soft">#{input.index}</span>
             </th>
-            <td data-label="of">{address && <AddressLink open={open} address={address} />}</td>
+            <td data-label="of">
+              {input.address && <AddressLink open={open} address={input.address} />}
+            </td>
             <td class="number key">
-              {amount === undefined ? <span class="soft">not known</span> : coins(amount)}
+              <Amount satoshi={input.satoshi} />
             </td>
           </tr>
         ))}
       </Table>
-      {vin.some(({ amount }) => amount === undefined) && (
+      {inputs.some(({ satoshi }) => satoshi === undefined) && (
         <small>
           A member reports no amount for a reward or a returned bond, or if the coin's block is
           pruned or one of too many.
@@ -55,8 +89,10 @@ function Inputs({ open, found: { vin } }: Props): JSX.Element {
   );
 }
 
-function Outputs({ open, found: { vin, vout, request } }: Props): JSX.Element {
-  const senders = new Set(vin.map(({ address }) => address));
+function Outputs({ open, found }: Props): JSX.Element {
+  const { vout, request } = found;
+  const paid = new Set(findPaid(found).map(({ n }) => n));
+  const unpaid = paid.size === 0 && request === undefined ? "to itself" : "change";
   return (
     <Panel title="Pays">
       <Table label="Outputs" columns={["Receiver", "#Amount"]} isWrapped>
@@ -78,8 +114,7 @@ function Outputs({ open, found: { vin, vout, request } }: Props): JSX.Element {
               )}
             </th>
             <td class="number key">
-              {senders.has(address) && reference === undefined && <span class="tag">change</span>}{" "}
-              {coins(amount)}
+              {!paid.has(n) && <span class="tag">{unpaid}</span>} {coins(amount)}
             </td>
           </tr>
         ))}
@@ -91,12 +126,14 @@ function Outputs({ open, found: { vin, vout, request } }: Props): JSX.Element {
 function Details({ open, found }: Props): JSX.Element {
   const {
     txid,
-    fee,
     timeMs,
     request,
     terms,
     finality: { height, blockhash },
   } = found;
+  // Without the history, the page shows what the transaction itself has.
+  const history = useLoad(found.status, () => readHistory(open.chain, found)).data ?? [];
+  const { inputs, feeSatoshi } = explainSpending(found, history);
   return (
     <>
       {blockhash === undefined ? (
@@ -116,13 +153,13 @@ function Details({ open, found }: Props): JSX.Element {
             ["Payer", terms && <AddressLink open={open} address={terms.payer} isWhole />],
             ["Payment id", terms && <Copyable name="payment id" text={terms.paymentId} isWhole />],
             ["Expiry", terms && dateTime(terms.expiresAtMs)],
-            ["Fee", fee && coins(fee.amount)],
+            ["Fee", <Amount satoshi={feeSatoshi} />],
             ["Size", `${whole(found.size)} bytes`],
           ]}
         />
       </Panel>
       <div class="halves">
-        <Inputs open={open} found={found} />
+        <Inputs open={open} inputs={inputs} />
         <Outputs open={open} found={found} />
       </div>
     </>

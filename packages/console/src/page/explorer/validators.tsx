@@ -2,7 +2,7 @@
 
 import type { Methods } from "@timecoin/sdk";
 import type { JSX } from "preact";
-import type { NetworkView, Tone } from "../../api.ts";
+import { isDeciding, type NetworkView, type Tone } from "../../api.ts";
 import { coins, dateTime, plural, spaced, whole } from "../format.ts";
 import { useLoad } from "../load.ts";
 import { memberVotesOf } from "../member-votes.ts";
@@ -11,7 +11,6 @@ import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Panel, Table } from "../parts/panel.tsx";
 import { PartyTag } from "../parts/party-tag.tsx";
 import { State } from "../parts/state.tsx";
-import { isInTrouble } from "../views/chain-banner.tsx";
 import { MemberVotesPanel } from "../views/member-votes-panel.tsx";
 import {
   AddressLink,
@@ -37,7 +36,7 @@ function termOf({ state, from, until, bondFreeAt, bondFreeAfterMs }: Member): st
 
 /** The chain calls a validator active also while it is down, so what its member does now is added. */
 function stateOf(
-  { publicKey, state, convictedAt, from = 0, lastSigned = from }: Member,
+  { publicKey, state, convictedAt, from = 0, lastSigned }: Member,
   view: NetworkView,
   height: number,
 ): readonly [Tone, string] {
@@ -45,9 +44,11 @@ function stateOf(
   if (state !== "active") return ["open", state];
   const member = view.members.find((each) => each.publicKey === publicKey);
   if (member !== undefined) return [member.tone, `active, ${member.state.toLowerCase()}`];
-  if (isInTrouble(view)) return ["open", "active, not known to sign"];
-  const isSilent = view.consortium !== undefined && height - lastSigned > SILENT_BLOCKS;
-  return isSilent ? ["bad", "active, silent"] : ["good", state];
+  const isKnown = isDeciding(view.chain);
+  if (isKnown && height - (lastSigned ?? from) > SILENT_BLOCKS) return ["bad", "active, silent"];
+  return isKnown && lastSigned !== undefined
+    ? ["good", state]
+    : ["unknown", "active, not known to sign"];
 }
 
 function Row({

@@ -10,6 +10,19 @@ interface Props {
   readonly onChange: (start: number) => void;
 }
 
+interface ButtonProps {
+  readonly isOff: boolean;
+  readonly onPress: () => void;
+  readonly children: string;
+}
+
+/** Unlike a disabled button, it keeps the focus on the last page. */
+export const PageButton = ({ isOff, onPress, children }: ButtonProps): JSX.Element => (
+  <button type="button" aria-disabled={isOff} onClick={isOff ? undefined : onPress}>
+    {children}
+  </button>
+);
+
 export function Pager({ start, pageSize, total, onChange }: Props): JSX.Element {
   const end = Math.min(start + pageSize, total);
   return (
@@ -17,12 +30,12 @@ export function Pager({ start, pageSize, total, onChange }: Props): JSX.Element 
       <span>
         {whole(start + 1)} to {whole(end)} of {whole(total)}
       </span>
-      <button type="button" disabled={start === 0} onClick={() => onChange(start - pageSize)}>
+      <PageButton isOff={start === 0} onPress={() => onChange(start - pageSize)}>
         Previous
-      </button>
-      <button type="button" disabled={end === total} onClick={() => onChange(end)}>
+      </PageButton>
+      <PageButton isOff={end === total} onPress={() => onChange(end)}>
         Next
-      </button>
+      </PageButton>
     </span>
   );
 }

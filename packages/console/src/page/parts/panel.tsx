@@ -18,7 +18,9 @@ export function Heading({
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
     document.title = `${title} · TimeCoin console`;
-    if (hasShownPage) heading.current?.focus({ preventScroll: true });
+    // A link beside the heading, such as that to the next block, can be pressed again.
+    const isBeside = heading.current?.parentElement?.contains(document.activeElement) === true;
+    if (hasShownPage && !isBeside) heading.current?.focus({ preventScroll: true });
     hasShownPage = true;
   }, [title]);
   return (

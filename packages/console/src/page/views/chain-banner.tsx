@@ -1,7 +1,7 @@
 // Says in one sentence whether the chain decides blocks, and who is missing.
 
 import type { JSX } from "preact";
-import { type Consortium, isStopped, type MemberView, type NetworkView } from "../../api.ts";
+import type { ChainView, Consortium, MemberView, NetworkView } from "../../api.ts";
 import { duration, plural, some, whole } from "../format.ts";
 import { marginOf, toneOf } from "../parts/quorum-meter.tsx";
 import { Banner } from "../parts/state.tsx";
@@ -17,9 +17,7 @@ function commonReason(members: readonly MemberView[]): string {
 
 /** Who is missing, and whether on purpose. */
 function awayText(members: readonly MemberView[]): string {
-  const away = members.filter(
-    ({ position, state }) => position === undefined && state !== "Checking",
-  );
+  const away = members.filter(({ position }) => position === undefined);
   const sentences = [...Map.groupBy(away, ({ state }) => state)].map(([state, same]) => {
     const names = some(same.map(({ name }) => name));
     return state === "No response" ? `No response from ${names}.` : `${state}: ${names}.`;
@@ -36,15 +34,94 @@ function silentText(consortium: Consortium | undefined): string {
     : `Parties with silent validators: ${some(silent.map(({ name }) => name))}.`;
 }
 
-/** The chain is stopped, or no member responds. False while the members are still being asked. */
+/** The chain is not known to decide blocks. False while no member has had the time to respond. */
 export const isInTrouble = ({ chain, members }: NetworkView): boolean =>
-  chain === undefined ? members.every(({ state }) => state !== "Checking") : isStopped(chain);
+  chain === undefined
+    ? members.every(({ state }) => state !== "Checking")
+    : chain.state !== "Deciding";
 
-export function ChainBanner({
-  view: { chain, members, consortium, doing },
+/** What is known of the validators while no block is decided. */
+function readinessText({ quorum, parts }: ChainView): string {
+  const { total, needed, signing, unknown } = quorum;
+  const ready = `${signing} of ${plural(total, "validator")} can sign`;
+  if (parts !== undefined) {
+    const names = some(parts.map((part) => `(${some(part)})`));
+    return `No link works between these groups: ${names}. At most ${ready} together, and a block needs ${needed}.`;
+  }
+  if (unknown > 0) return `${ready}, ${unknown} more may, and a block needs ${needed}.`;
+  return signing < needed
+    ? `${ready}, and a block needs ${needed}.`
+    : `${signing} of ${plural(total, "validator")} respond, but their votes form no quorum.`;
+}
+
+function SilentBanner({ members }: Pick<NetworkView, "members">): JSX.Element {
+  const states = new Set(members.map(({ state }) => state));
+  if (states.has("Checking")) return <Banner tone="unknown" title="Asking the members…" />;
+  const only = states.size === 1 ? members[0]?.state : undefined;
+  if (only === "Suspended") return <Banner tone="open" title="The network is suspended." />;
+  if (only === "Starting" || only === "Restarting")
+    return (
+      <Banner tone="busy" title={`The network is ${only.toLowerCase()}.`}>
+        No member responds yet. {commonReason(members)}
+      </Banner>
+    );
+  return (
+    <Banner tone="bad" title="No member responds.">
+      So the console knows nothing about the chain. {commonReason(members)}
+    </Banner>
+  );
+}
+
+function StateBanner({
+  view: { members, consortium },
+  chain,
 }: {
   readonly view: NetworkView;
+  readonly chain: ChainView;
 }): JSX.Element {
+  const { height, state, ageMs, quorum } = chain;
+  const away = awayText(members);
+  if (state === "Unknown")
+    return (
+      <Banner tone="unknown" title="Not known yet whether blocks are decided.">
+        {ageMs === undefined ? "The newest block's time is being read." : readinessText(chain)}{" "}
+        {away}
+      </Banner>
+    );
+  if (state === "NotStarted")
+    return (
+      <Banner tone="open" title="The chain has no block yet.">
+        {readinessText(chain)} {away}
+      </Banner>
+    );
+  if (state === "Halted")
+    return (
+      <Banner tone="bad" title={`Halted: height ${whole(height + 1)} is not decided.`}>
+        No block for {duration(ageMs ?? 0)}. {readinessText(chain)}{" "}
+        {consortium && `The members of ${consortium.party} may be cut off from their partners. `}
+        {away}
+      </Banner>
+    );
+  const missing = [away, silentText(consortium)].filter(Boolean).join(" ");
+  if (state === "NoQuorum")
+    return (
+      <Banner tone="bad" title="Too few validators respond and sign.">
+        {readinessText(chain)} {missing}
+      </Banner>
+    );
+  const margin = marginOf(quorum);
+  return (
+    <Banner tone={missing === "" ? toneOf(quorum) : "open"} title="Deciding blocks.">
+      {margin === 0
+        ? `The loss of one more validator ${quorum.unknown > 0 ? "could" : "would"} halt the chain.`
+        : `The chain survives the loss of ${plural(margin, "more validator")}.`}{" "}
+      {missing}
+    </Banner>
+  );
+}
+
+export function ChainBanner({ view }: { readonly view: NetworkView }): JSX.Element {
+  const { chain, members, doing } = view;
   if (doing === "AwaitingGenesis")
     return (
       <Banner tone="open" title="The network awaits its genesis.">
@@ -52,47 +129,5 @@ export function ChainBanner({
       </Banner>
     );
   if (members.length === 0) return <Banner tone="open" title="The network has no members yet." />;
-  if (chain === undefined) {
-    if (members.some(({ state }) => state === "Checking"))
-      return <Banner tone="busy" title="Asking the members…" />;
-    return members.every(({ state }) => state === "Suspended") ? (
-      <Banner tone="open" title="The network is suspended." />
-    ) : (
-      <Banner tone="bad" title="No member responds.">
-        So the console knows nothing about the chain. {commonReason(members)}
-      </Banner>
-    );
-  }
-  const { height, ageMs, isHalted, quorum } = chain;
-  const away = awayText(members);
-  const margin = marginOf(quorum);
-  if (isHalted && consortium !== undefined)
-    // The last certificates name partners that may have failed since.
-    return (
-      <Banner tone="bad" title={`Halted: height ${whole(height + 1)} is not decided.`}>
-        No block for {duration(ageMs)}. Too few validators sign, or the members of{" "}
-        {consortium.party} are cut off from their partners. {away}
-      </Banner>
-    );
-  const missing = [away, silentText(consortium)].filter(Boolean).join(" ");
-  if (isStopped(chain)) {
-    const title = isHalted
-      ? `Halted: height ${whole(height + 1)} is not decided.`
-      : "Too few validators respond and sign.";
-    return (
-      <Banner tone="bad" title={title}>
-        {isHalted && `No block for ${duration(ageMs)}. `}
-        {quorum.signing} of {plural(quorum.total, "validator")} can sign, and a block needs{" "}
-        {quorum.needed}. {missing}
-      </Banner>
-    );
-  }
-  return (
-    <Banner tone={missing === "" ? toneOf(quorum) : "open"} title="Deciding blocks.">
-      {margin === 0
-        ? "The loss of one more validator would halt the chain."
-        : `The chain survives the loss of ${plural(margin, "more validator")}.`}{" "}
-      {missing}
-    </Banner>
-  );
+  return chain ? <StateBanner view={view} chain={chain} /> : <SilentBanner members={members} />;
 }

@@ -7,6 +7,7 @@ import { some, whole } from "../format.ts";
 import { read, useLoad } from "../load.ts";
 import type { OpenNetwork } from "../open-network.ts";
 import { Copyable } from "../parts/copy.tsx";
+import { Held } from "../parts/held.tsx";
 import { Link } from "../parts/link.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Heading, Panel, Table } from "../parts/panel.tsx";
@@ -118,7 +119,7 @@ function Signatures({ open }: { readonly open: OpenNetwork }): JSX.Element {
           const blocks = paused ?? live;
           if (blocks.length === 0) return <Empty>The chain has no block yet.</Empty>;
           return isList ? (
-            <BlockList open={open} blocks={blocks} />
+            <Held items={blocks}>{(held) => <BlockList open={open} blocks={held} />}</Held>
           ) : (
             <SigningGrid blocks={blocks} nameOf={open.nameOf} />
           );
@@ -137,15 +138,18 @@ export function Consensus({ open }: { readonly open: OpenNetwork }): JSX.Element
         <span class="soft">{view.chainId}</span>
       </Heading>
       <ChainBanner view={view} />
-      {view.chain?.isHalted && <Positions members={view.members} />}
+      {view.chain?.state === "Halted" && <Positions members={view.members} />}
       <Signatures open={open} />
-      <Panel title="Links" aside={links.data && linkSummary(links.data)}>
+      <Panel
+        title="Links"
+        aside={links.data && !links.failure ? linkSummary(links.data) : undefined}
+      >
         <Loaded load={links}>
           {(matrix) =>
             matrix.names.length < 2 ? (
               <Empty>Links need two members.</Empty>
             ) : (
-              <Links matrix={matrix} />
+              <Links matrix={matrix} members={view.members} />
             )
           }
         </Loaded>

@@ -3,8 +3,8 @@
 
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import type { Link, LinkMatrix } from "../../api.ts";
-import { duration, plural, some } from "../format.ts";
+import { isMissing, type Link, type LinkMatrix, type MemberView } from "../../api.ts";
+import { age, duration, plural, some } from "../format.ts";
 import { Scroll, Table } from "../parts/panel.tsx";
 import { State } from "../parts/state.tsx";
 
@@ -12,10 +12,13 @@ const MAX_TABLE = 12;
 const [EDGE, CELL] = [76, 12];
 const LIMITS_MS = [0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
 
-/** The measured round trips, the shortest first. */
+/** The round trips between the members that respond, the shortest first. */
 const timesOf = ({ rows }: LinkMatrix): readonly number[] =>
   rows
-    .flatMap((row) => row?.filter((link) => typeof link === "number") ?? [])
+    .flatMap(
+      (row) =>
+        row?.flatMap((link, other) => (typeof link === "number" && rows[other] ? link : [])) ?? [],
+    )
     .toSorted((a, b) => a - b);
 
 /** The three limits between the four sizes of dots. They lie around the median, so that slow links stand out in any network. */
@@ -33,11 +36,33 @@ function boundsOf(matrix: LinkMatrix): readonly number[] {
 }
 
 const textOf = (link: Link): string =>
-  link === null ? "no link" : link === "linked" ? "linked" : duration(link);
+  typeof link === "number"
+    ? duration(link)
+    : link === "unknown"
+      ? "not known"
+      : (link ?? "no link");
+const ring = (x: number, y: number): string => `M${x - 3} ${y}a3 3 0 1 0 6 0a3 3 0 1 0-6 0`;
 const cross = (x: number, y: number): string => `M${x - 3} ${y - 3}l6 6m0-6l-6 6`;
 
 interface Props {
   readonly matrix: LinkMatrix;
+}
+
+interface WithMembers extends Props {
+  readonly members: readonly MemberView[];
+}
+
+/** Why a member has reported no links. */
+function Absent({
+  name,
+  members,
+}: Pick<WithMembers, "members"> & { readonly name: string | undefined }): JSX.Element {
+  const member = members.find((each) => each.name === name);
+  return member === undefined || member.position !== undefined ? (
+    <State tone="unknown">Not known</State>
+  ) : (
+    <State tone={member.tone}>{member.state}</State>
+  );
 }
 
 export function linkSummary(matrix: LinkMatrix): string {
@@ -47,22 +72,25 @@ export function linkSummary(matrix: LinkMatrix): string {
   const times = timesOf(matrix);
   const [median, slowest] = [times[Math.floor(times.length / 2)], times.at(-1)];
   const silent = matrix.rows.filter((row) => row === null).length;
-  const missing = `${links.filter((link) => link === null).length} of ${links.length} links missing${silent > 0 ? " among the others" : ""}`;
+  const missing = `${links.filter(isMissing).length} of ${links.length} links missing${silent > 0 ? " among the others" : ""}`;
+  const unknown = links.filter((link) => link === "unknown").length;
   return [
     silent > 0 && `no response from ${plural(silent, "member")}`,
     median !== undefined &&
       `round trip: median ${duration(median)}, slowest ${duration(slowest ?? median)}`,
-    missing,
+    links.length > 0 && missing,
+    unknown > 0 && `${unknown} not known`,
+    `read ${age(matrix.ageMs)}`,
   ]
     .filter(Boolean)
     .join(" · ");
 }
 
-function LinkTable({ matrix: { names, rows } }: Props): JSX.Element {
+function LinkTable({ matrix: { names, rows }, members }: WithMembers): JSX.Element {
   return (
     <Table label="Links" columns={["Reported by", ...names.map((name) => `#${name}`)]}>
       {rows.map((row, own) => (
-        <tr key={names[own]} class={row === null ? "bad" : undefined}>
+        <tr key={names[own]}>
           <th scope="row" class="whole">
             {names[own]}
           </th>
@@ -70,8 +98,10 @@ function LinkTable({ matrix: { names, rows } }: Props): JSX.Element {
             <td key={names[other]} class="number">
               {own === other ? (
                 <span class="soft">–</span>
-              ) : link === null ? (
-                <State tone="bad">no link</State>
+              ) : isMissing(link) ? (
+                <State tone="bad">{textOf(link)}</State>
+              ) : link === "unknown" ? (
+                <State tone="unknown">{textOf(link)}</State>
               ) : rows[other] === null ? (
                 <span class="soft">was {textOf(link)}</span>
               ) : (
@@ -80,7 +110,7 @@ function LinkTable({ matrix: { names, rows } }: Props): JSX.Element {
             </td>
           )) ?? (
             <td colSpan={names.length} class="middle">
-              <State tone="bad">No response</State>
+              <Absent name={names[own]} members={members} />
             </td>
           )}
         </tr>
@@ -92,16 +122,16 @@ function LinkTable({ matrix: { names, rows } }: Props): JSX.Element {
 function Dots({ matrix }: Props): JSX.Element {
   const { names, rows } = matrix;
   const bounds = boundsOf(matrix);
-  const sizeOf = (link: number | "linked"): number =>
-    bounds.filter((ms) => link !== "linked" && link >= ms).length;
+  const sizeOf = (link: number): number => bounds.filter((ms) => link >= ms).length;
   const at = (index: number): number => EDGE + (index + 0.5) * CELL;
   const dots = ["", "", "", ""];
-  let [missing, silent] = ["", ""];
+  let [missing, unmeasured, silent] = ["", "", ""];
   for (const [own, row] of rows.entries()) {
     if (row === null) silent += `M${EDGE} ${at(own)}h${names.length * CELL}`;
     for (const [other, link] of row?.entries() ?? []) {
       if (own === other) continue;
-      if (link === null) missing += cross(at(other), at(own));
+      if (isMissing(link)) missing += cross(at(other), at(own));
+      else if (link === "unknown") unmeasured += ring(at(other), at(own));
       else dots[sizeOf(link)] += `M${at(other)} ${at(own)}h.01`;
     }
   }
@@ -126,6 +156,7 @@ function Dots({ matrix }: Props): JSX.Element {
         <path key={size} class={`dot size-${size}`} d={d} />
       ))}
       <path class="missing" d={missing} />
+      <path class="unmeasured" d={unmeasured} />
       <path class="silent" d={silent} />
     </svg>
   );
@@ -135,7 +166,8 @@ function DotLegend({ matrix }: Props): JSX.Element {
   const sizes = [...boundsOf(matrix).map((ms) => `under ${duration(ms)}`), "slower"];
   const keys = [
     ...sizes.map((text, size) => [`dot size-${size}`, "M7 7h.01", text]),
-    ["missing", cross(7, 7), "no link"],
+    ["missing", cross(7, 7), "no link, or silent"],
+    ["unmeasured", ring(7, 7), "not known"],
     ["silent", "M0 7h14", "no response"],
   ];
   return (
@@ -152,13 +184,13 @@ function DotLegend({ matrix }: Props): JSX.Element {
   );
 }
 
-function OneMember({ matrix: { names, rows } }: Props): JSX.Element {
+function OneMember({ matrix: { names, rows }, members }: WithMembers): JSX.Element {
   const [chosen, choose] = useState(names[0] ?? "");
   const row = rows[names.indexOf(chosen)];
   const links = names.flatMap((name, other) =>
     name === chosen ? [] : [{ name, link: row?.[other] ?? null }],
   );
-  const lacking = links.filter(({ link }) => link === null).map(({ name }) => name);
+  const lacking = links.filter(({ link }) => isMissing(link)).map(({ name }) => name);
   return (
     <div class="stack">
       <label>
@@ -170,7 +202,7 @@ function OneMember({ matrix: { names, rows } }: Props): JSX.Element {
         </select>
       </label>
       {!row ? (
-        <State tone="bad">No response</State>
+        <Absent name={chosen} members={members} />
       ) : (
         <>
           <p>
@@ -180,7 +212,7 @@ function OneMember({ matrix: { names, rows } }: Props): JSX.Element {
           <dl class="pairs">
             {links.map(
               ({ name, link }) =>
-                link !== null && (
+                !isMissing(link) && (
                   <div key={name}>
                     <dt>{name}</dt>
                     <dd>{textOf(link)}</dd>
@@ -194,7 +226,7 @@ function OneMember({ matrix: { names, rows } }: Props): JSX.Element {
   );
 }
 
-export function Links({ matrix }: Props): JSX.Element {
+export function Links({ matrix, members }: WithMembers): JSX.Element {
   const isSmall = matrix.names.length <= MAX_TABLE;
   // The view draws every second, and the matrix changes far less often.
   const dots = useMemo(
@@ -209,11 +241,11 @@ export function Links({ matrix }: Props): JSX.Element {
       ),
     [matrix],
   );
-  if (isSmall) return <LinkTable matrix={matrix} />;
+  if (isSmall) return <LinkTable matrix={matrix} members={members} />;
   return (
     <div class="beside">
       <div class="stack">{dots}</div>
-      <OneMember matrix={matrix} />
+      <OneMember matrix={matrix} members={members} />
     </div>
   );
 }

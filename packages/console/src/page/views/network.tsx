@@ -1,44 +1,44 @@
 // One network: its state, its pace, what its operator does, and its members.
 
 import type { JSX } from "preact";
-import { type ChainView, isStopped, type MemberView, type SignerView } from "../../api.ts";
-import { plural, whole } from "../format.ts";
+import { type ChainView, isDeciding, type MemberView, type SignerView } from "../../api.ts";
+import { plural, reported, whole } from "../format.ts";
 import type { OpenNetwork } from "../open-network.ts";
 import { Link } from "../parts/link.tsx";
 import { Empty, Heading, Panel, Table } from "../parts/panel.tsx";
-import { marginOf, QuorumMeter, shortfallOf } from "../parts/quorum-meter.tsx";
+import { describeShortfall, marginOf, QuorumMeter } from "../parts/quorum-meter.tsx";
 import { State } from "../parts/state.tsx";
 import { ChainBanner } from "./chain-banner.tsx";
 import { MemberVotesPanel } from "./member-votes-panel.tsx";
 import { versionText } from "./networks.tsx";
 import { OperatorPanel } from "./operator-panel.tsx";
-import { Pace } from "./pace.tsx";
+import { describeStop, Pace } from "./pace.tsx";
 import { PartiesPanel } from "./parties-panel.tsx";
 
-/** A halted chain has nothing to spare, however many validators could sign. */
-function marginWords({ quorum, isHalted }: ChainView): readonly [figure: string, note: string] {
-  const margin = marginOf(quorum);
-  if (margin < 0) return ["None", shortfallOf(quorum)];
-  if (isHalted) return ["–", "halted"];
-  return [`${margin}`, quorum.reserve ? `against a reserve of ${quorum.reserve}` : "to spare"];
+/** Only a chain that decides blocks has a margin, however many validators could sign. */
+function marginWords(chain: ChainView | undefined): readonly [figure: string, note: string] {
+  const shortfall = chain && describeShortfall(chain.quorum);
+  if (shortfall !== undefined) return ["None", shortfall];
+  if (chain === undefined || !isDeciding(chain)) return ["–", describeStop(chain) ?? ""];
+  const { reserve } = chain.quorum;
+  return [`${marginOf(chain.quorum)}`, reserve ? `against a reserve of ${reserve}` : "to spare"];
 }
 
-function QuorumFigure({ view: { chain, consortium } }: Pick<OpenNetwork, "view">): JSX.Element {
-  // Only blocks show which partners can sign.
-  const quorum = consortium !== undefined && chain?.isHalted ? undefined : chain?.quorum;
-  const [figure, note] = chain === undefined ? ["–", ""] : marginWords(chain);
+function QuorumFigure({ view: { chain } }: Pick<OpenNetwork, "view">): JSX.Element {
+  const [figure, note] = marginWords(chain);
   return (
     <section class="panel figure" aria-label="Margin">
       <h2>Margin</h2>
       <p>
         <b class={figure === "–" ? "none" : undefined}>{figure}</b> <span class="soft">{note}</span>
       </p>
-      {quorum !== undefined && (
+      {chain !== undefined && (
         <>
-          <QuorumMeter quorum={quorum} isHalted={chain?.isHalted} />
+          <QuorumMeter quorum={chain.quorum} state={chain.state} />
           <p class="soft">
-            {quorum.signing} of {quorum.total} {chain && isStopped(chain) ? "can sign" : "sign"}. A
-            block needs {quorum.needed}.
+            {chain.quorum.signing} of {chain.quorum.total} {isDeciding(chain) ? "sign" : "can sign"}
+            {chain.quorum.unknown > 0 && `, ${chain.quorum.unknown} not known`}. A block needs{" "}
+            {chain.quorum.needed}.
           </p>
         </>
       )}
@@ -70,7 +70,7 @@ function Members({ members }: { readonly members: readonly MemberView[] }): JSX.
     "State",
     "#Height",
     "#Lag",
-    "#Peers",
+    "#Open links",
     hasSigner && "#Signer",
     "Version",
     hasRegion && "Region",
@@ -92,7 +92,7 @@ function Members({ members }: { readonly members: readonly MemberView[] }): JSX.
           <td class="number" data-label="lag">
             {position ? lagText(position.lag) : "–"}
           </td>
-          <td class="number" data-label="peers">
+          <td class="number" data-label="open links">
             {position?.peers ?? "–"}
           </td>
           {hasSigner && <SignerCell signer={more.signer} />}
@@ -143,9 +143,9 @@ export function NetworkPage({ open }: { readonly open: OpenNetwork }): JSX.Eleme
         <QuorumFigure view={view} />
         <Pace open={open} />
       </div>
-      {operator !== undefined && <OperatorPanel work={operator} warning={view.warning} />}
-      {consortium !== undefined && <PartiesPanel consortium={consortium} />}
-      {votes.length > 0 && <MemberVotesPanel open={open} votes={votes} />}
+      {operator !== undefined && <OperatorPanel work={operator} report={view} />}
+      {consortium !== undefined && <PartiesPanel consortium={consortium} view={view} />}
+      {votes.length > 0 && <MemberVotesPanel open={open} votes={votes} aside={reported(view)} />}
       <Panel
         title={consortium ? `Members of ${consortium.party}` : "Members"}
         aside={counts.join(" · ")}

@@ -1,19 +1,21 @@
 // The networks of a cluster, as their operator reports them.
 
 import type { JSX } from "preact";
-import type { NetworkSummary } from "../../api.ts";
-import { spaced, whole } from "../format.ts";
+import type { NetworkSummary, Quorum } from "../../api.ts";
+import { reported, spaced, whole } from "../format.ts";
 import { read, useLoad } from "../load.ts";
 import { pathIn } from "../location.ts";
 import { Link } from "../parts/link.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Heading, Panel, Table } from "../parts/panel.tsx";
-import { marginOf, QuorumMeter, shortfallOf } from "../parts/quorum-meter.tsx";
+import { describeShortfall, marginOf, QuorumMeter } from "../parts/quorum-meter.tsx";
 import { State } from "../parts/state.tsx";
 
 const POLL_MS = 2_000;
 /** These are shown also when they are well. */
 const ALWAYS = new Set(["Ready", "Quorate"]);
+/** The tones of a condition that is well, or was well in a stale report. */
+const UNREMARKABLE = new Set(["good", "unknown"]);
 /** In these states the current version is empty because no member runs, not because versions differ. */
 const WITHOUT_MEMBERS = new Set([
   "AwaitingGenesis",
@@ -36,7 +38,7 @@ function Conditions({
 }: {
   readonly network: NetworkSummary;
 }): JSX.Element {
-  const shown = conditions.filter(({ type, tone }) => tone !== "good" || ALWAYS.has(type));
+  const shown = conditions.filter(({ type, tone }) => !UNREMARKABLE.has(tone) || ALWAYS.has(type));
   return (
     <ul class="plain">
       {warning !== undefined && (
@@ -51,11 +53,20 @@ function Conditions({
               ? spaced(type)
               : `${status === "False" ? "Not" : "Unknown if"} ${spaced(type).toLowerCase()}`}
           </State>{" "}
-          {tone !== "good" && <small>{message || spaced(reason)}</small>}
+          {tone === "unknown" && <span class="soft">at that time</span>}
+          {!UNREMARKABLE.has(tone) && <small>{message || spaced(reason)}</small>}
         </li>
       ))}
     </ul>
   );
+}
+
+function quorumText(quorum: Quorum, { conditions }: NetworkSummary): string {
+  const { total, signing, unknown, reserve } = quorum;
+  const isHalted = conditions.some(({ type, status }) => type === "Quorate" && status === "False");
+  if (unknown > 0) return isHalted ? "no margin: no block is decided" : "margin not known";
+  const margin = describeShortfall(quorum) ?? `margin ${marginOf(quorum)}`;
+  return `${margin}, reserve ${reserve} · ${signing} of ${total} sign`;
 }
 
 function Row({ network }: { readonly network: NetworkSummary }): JSX.Element {
@@ -67,6 +78,7 @@ function Row({ network }: { readonly network: NetworkSummary }): JSX.Element {
           {name}
         </Link>
         <small>{[namespace, chainId, profile].filter(Boolean).join(" · ")}</small>
+        <small>{reported(network)}</small>
       </th>
       <td class="first">
         <Conditions network={network} />
@@ -77,10 +89,7 @@ function Row({ network }: { readonly network: NetworkSummary }): JSX.Element {
         ) : (
           <>
             <QuorumMeter quorum={quorum} />
-            <small>
-              {marginOf(quorum) < 0 ? shortfallOf(quorum) : `margin ${marginOf(quorum)}`}, reserve{" "}
-              {quorum.reserve} · {quorum.signing} of {quorum.total} sign
-            </small>
+            <small>{quorumText(quorum, network)}</small>
           </>
         )}
       </td>
@@ -105,7 +114,10 @@ export function Networks(): JSX.Element {
       <Heading title="Networks" />
       <Loaded load={load}>
         {(networks) => (
-          <Panel title="As the operator reports them">
+          <Panel
+            title="As the operator reports them"
+            aside="A halt appears here after about 40 s. Open a network for its live state."
+          >
             {networks.length === 0 ? (
               <Empty>
                 There is no TimeCoinNetwork here. Apply one, or start the console with another

@@ -1,8 +1,8 @@
 // What the operator does, why it waits, what comes next, and the command that helps.
 
 import type { JSX } from "preact";
-import type { OperatorWork, RolloutStep } from "../../api.ts";
-import { spaced } from "../format.ts";
+import type { NetworkSummary, OperatorWork, RolloutStep } from "../../api.ts";
+import { reported, spaced } from "../format.ts";
 import { Command } from "../parts/command.tsx";
 import { Panel, Scroll } from "../parts/panel.tsx";
 import { State } from "../parts/state.tsx";
@@ -16,11 +16,8 @@ function Order({ steps }: { readonly steps: readonly RolloutStep[] }): JSX.Eleme
           {steps.map(({ action, subject, why, isCurrent }) => (
             <li key={`${action} ${subject}`} aria-current={isCurrent ? "step" : undefined}>
               <span>
-                {action} <b>{subject}</b>
-              </span>
-              {isCurrent && <span class="tag">now</span>}
-              <span class="soft" title={why}>
-                {why}
+                {action} <b>{subject}</b> {isCurrent && <span class="tag">now</span>}{" "}
+                <span class="soft">{why}</span>
               </span>
             </li>
           ))}
@@ -32,14 +29,15 @@ function Order({ steps }: { readonly steps: readonly RolloutStep[] }): JSX.Eleme
 
 export function OperatorPanel({
   work,
-  warning,
+  report,
 }: {
   readonly work: OperatorWork;
-  readonly warning: string | undefined;
+  readonly report: NetworkSummary;
 }): JSX.Element {
   const { doing, message, obstacles, steps, notes, help } = work;
+  const { warning } = report;
   return (
-    <Panel title="Operator">
+    <Panel title="Operator" aside={reported(report)}>
       <div class="halves">
         <div class="stack">
           {warning !== undefined && (

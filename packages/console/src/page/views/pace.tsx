@@ -1,7 +1,7 @@
 // The live figures of a chain: block interval, finality and payments a second.
 
 import type { JSX } from "preact";
-import { type ChainView, isStopped } from "../../api.ts";
+import type { ChainState, ChainView } from "../../api.ts";
 import type { Point } from "../finality-readings.ts";
 import { duration, whole } from "../format.ts";
 import type { OpenNetwork } from "../open-network.ts";
@@ -18,11 +18,17 @@ const spanMs = ({ fromMs, toMs }: PaceSample): number => Math.max(1, toMs - from
 const sum = (values: readonly number[]): number =>
   values.reduce((total, value) => total + value, 0);
 
+const STOPS: Readonly<Record<ChainState, string | undefined>> = {
+  Deciding: undefined,
+  NoQuorum: "no quorum",
+  Halted: "halted",
+  NotStarted: "no blocks yet",
+  Unknown: "not known",
+};
+
 /** Why no figure is the present one. */
-function stopOf(chain: ChainView | undefined): string | undefined {
-  if (chain === undefined) return "not known";
-  return chain.isHalted ? "halted" : isStopped(chain) ? "no quorum" : undefined;
-}
+export const describeStop = (chain: ChainView | undefined): string | undefined =>
+  STOPS[chain?.state ?? "Unknown"];
 
 export function Pace({
   open: { view, recent, finality },
@@ -40,9 +46,8 @@ export function Pace({
     samples.map((sample) => [sample.toMs / 1_000, value(sample)]);
   const newest = samples.slice(-MEAN_OF);
   const newestMs = sum(newest.map(spanMs));
-  const stop = stopOf(view.chain);
-  const lack =
-    stop ?? (recent.failure ? "not known" : newest.length === 0 ? "no blocks yet" : undefined);
+  const stop = describeStop(view.chain);
+  const lack = stop ?? (recent.failure || newest.length === 0 ? "not known" : undefined);
   const { presentMs } = finality;
   return (
     <>
@@ -59,7 +64,7 @@ export function Pace({
         figure={presentMs === undefined ? "–" : duration(presentMs)}
         note={
           presentMs === undefined
-            ? (stop ?? "no recent payments")
+            ? (stop ?? "no recent payment seen")
             : `mean at ${view.finality?.member ?? "one member"}`
         }
         points={finality.points}

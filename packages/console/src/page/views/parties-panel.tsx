@@ -1,14 +1,15 @@
 // The parties of a consortium, and whose turn it is to stop a validator.
 
 import type { JSX } from "preact";
-import type { Consortium, Party, Tone } from "../../api.ts";
+import { type Consortium, isDeciding, type NetworkView, type Party, type Tone } from "../../api.ts";
+import { reported } from "../format.ts";
 import { Empty, Panel, Table } from "../parts/panel.tsx";
 import { PartyTag } from "../parts/party-tag.tsx";
 import { State } from "../parts/state.tsx";
 
 function stateOf({ validators, signing }: Party): readonly [Tone, string] {
   if (validators === 0) return ["open", "No validator"];
-  if (signing === undefined) return ["open", "Not known"];
+  if (signing === undefined) return ["unknown", "Not known"];
   if (signing >= validators) return ["good", "Signing"];
   return ["bad", signing === 0 ? "Silent" : `${validators - signing} silent`];
 }
@@ -46,11 +47,23 @@ function Row({
   );
 }
 
-export function PartiesPanel({ consortium }: { readonly consortium: Consortium }): JSX.Element {
-  const { parties, turn } = consortium;
+export function PartiesPanel({
+  consortium,
+  view,
+}: {
+  readonly consortium: Consortium;
+  readonly view: NetworkView;
+}): JSX.Element {
+  // The operator reports a halt half a minute after the console sees it.
+  const parties = consortium.parties.map((party) =>
+    isDeciding(view.chain) ? party : { ...party, signing: undefined },
+  );
   const hasProposal = parties.some(({ missingApprovals }) => missingApprovals !== undefined);
   return (
-    <Panel title="Parties" aside={parties.length === 0 ? undefined : turn}>
+    <Panel
+      title="Parties"
+      aside={parties.length === 0 ? undefined : `${consortium.turn} · ${reported(view)}`}
+    >
       {parties.length === 0 ? (
         <Empty>The operator does not know the chain's validators.</Empty>
       ) : (
