@@ -10,10 +10,13 @@ import { Progress } from "./progress.ts";
 
 const NAMES = ["chromium", "chromium-browser", "google-chrome"];
 
-const installed = (): string | undefined =>
-  NAMES.flatMap((name) =>
-    (process.env["PATH"] ?? "").split(delimiter).map((folder) => join(folder, name)),
-  ).find((path) => existsSync(path));
+/** The path of the first of these programs that is on PATH. */
+export const findInstalled = (names: readonly string[]): string | undefined =>
+  names
+    .flatMap((name) =>
+      (process.env["PATH"] ?? "").split(delimiter).map((folder) => join(folder, name)),
+    )
+    .find((path) => existsSync(path));
 
 /** The program's path. Errors: CLUSTER_SETTING, CLUSTER_PACKAGES, CLUSTER_PACKAGES_REFUSED. */
 export async function ensureBrowser(): Promise<string> {
@@ -27,7 +30,7 @@ export async function ensureBrowser(): Promise<string> {
       action: "Set CHROMIUM to the path of Chromium or Chrome, or unset it.",
     });
   }
-  const found = chosen === "" ? installed() : chosen;
+  const found = chosen === "" ? findInstalled(NAMES) : chosen;
   if (found !== undefined) return found;
   const packages = ["chromium", "fonts-dejavu-core"];
   const purpose = "to test web pages; or set CHROMIUM to the path of such a browser";

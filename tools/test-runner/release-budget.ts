@@ -17,8 +17,8 @@ export const REAL_TIME_BUDGET: Readonly<Record<string, FileBudget>> = {
   "e2e/process/{argocd-health,http-route,npm-install,systemd-unit,vault-failover}.test.ts": {
     minutes: 5,
   },
-  // The console in real incidents.
-  "e2e/process/console-incidents.test.ts": { minutes: 2 },
+  // The console in real incidents, and the pages in a second browser.
+  "e2e/process/{console-incidents,firefox}.test.ts": { minutes: 2 },
   // The logic of each has tests on the fake API server. Three run side by side.
   "e2e/cluster/{deletion,drift,groups,invalid-specs,keys,recovery}.test.ts": { minutes: 10 },
   // A mutant whose tests time out counts as killed, so this must not run at a low priority.
