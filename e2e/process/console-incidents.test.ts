@@ -79,7 +79,7 @@ it("shows a halt and its length from the first moment, although a member has res
   );
   await ui.shows("None 2 short of a quorum", ui.panel("Margin"));
   const texts = await ui.history();
-  expect(texts.join("\n")).not.toMatch(/Deciding blocks|Signing|[2-4] of 4 |no blocks yet/);
+  expect(texts.join("\n")).not.toMatch(/Deciding blocks|Signing|[34] of 4 |no blocks yet/);
   expect(texts.join("\n")).not.toMatch(/No block for \d\.\d s/);
   expect(await ui.barriers("all")).toEqual([]);
   await ui.photograph("restart-in-halt");

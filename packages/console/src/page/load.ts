@@ -23,7 +23,7 @@ const REQUEST_MS = 10_000;
 /** Data is stale if its refresh takes longer, even before that fails. */
 const OVERDUE_MS = 4_000;
 const SLOW: Failure = { code: "SLOW", message: "The console takes long to respond.", action: "" };
-const HIDDEN: Failure = { code: "HIDDEN", message: "This tab was hidden.", action: "" };
+const PAUSED: Failure = { code: "PAUSED", message: "This tab was paused.", action: "" };
 const GONE: Failure = {
   code: "GONE",
   message: "The console does not respond.",
@@ -69,7 +69,7 @@ async function repeat<T>({ load, periodMs, signal, report }: Repetition<T>): Pro
   for (let hasData = false, isFirst = true; !signal.aborted; isFirst = false) {
     const startMs = performance.now();
     // The data of a hidden tab is stale until the next response.
-    if (hasData && startMs - askedAtMs > (periodMs ?? 0) + OVERDUE_MS) report({ failure: HIDDEN });
+    if (hasData && startMs - askedAtMs > (periodMs ?? 0) + OVERDUE_MS) report({ failure: PAUSED });
     let delayMs = periodMs;
     if (isFirst || !document.hidden) {
       const overdue = hasData ? setTimeout(() => report({ failure: SLOW }), OVERDUE_MS) : undefined;

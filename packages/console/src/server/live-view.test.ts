@@ -83,13 +83,14 @@ it("counts only one part of a split network, if the parts have all validators", 
 });
 
 it("takes a planned absence for no failure", () => {
-  const shown = (absence: Absence) => {
+  const shown = (absence: Absence, probe: Probe = { failure: "it has no pod" }) => {
     const facts = { name: "val-0", role: "Validator", absence } as const;
-    const { tone, state, detail } =
-      liveViewOf([{ facts, probe: { failure: "it has no pod" } }], {}).members[0] ?? {};
+    const { tone, state, detail } = liveViewOf([{ facts, probe }], {}).members[0] ?? {};
     return [tone, state, detail];
   };
   expect(shown({ plan: "Restarting", detail: "" })).toEqual(["busy", "Restarting", ""]);
+  const waiting = statusOf(0, { notSigning: "it waits" });
+  expect(shown({ plan: "Restarting", detail: "" }, waiting)[0]).toBe("busy");
   expect(shown({ detail: "Crashing" })).toEqual(["bad", "No response", "Crashing"]);
 });
 

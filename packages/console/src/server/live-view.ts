@@ -70,10 +70,13 @@ function countReady(
 
 type State = readonly [tone: Tone, state: string, detail: string];
 
-function silentState({ absence }: MemberFacts, failure: string): State {
+const isComingUp = ({ absence }: MemberFacts): boolean =>
+  absence?.plan === "Starting" || absence?.plan === "Restarting";
+
+function silentState(facts: MemberFacts, failure: string): State {
+  const { absence } = facts;
   if (absence?.plan === undefined) return ["bad", "No response", absence?.detail ?? failure];
-  const { plan, detail } = absence;
-  return [plan === "Starting" || plan === "Restarting" ? "busy" : "open", plan, detail];
+  return [isComingUp(facts) ? "busy" : "open", absence.plan, absence.detail];
 }
 
 function respondingState(
@@ -89,7 +92,9 @@ function respondingState(
   if (draining) return ["busy", "Draining", ""];
   if (facts.role === "FullNode") return ["good", "Serving", ""];
   if (!self.validator) return ["open", "Not voting", "it is joining, has left, or was ejected"];
-  if (self.notSigning !== null) return ["bad", "Not signing", self.notSigning];
+  // After each start, a validator waits for its peers before it signs.
+  if (self.notSigning !== null)
+    return [isComingUp(facts) ? "busy" : "bad", "Not signing", self.notSigning];
   if (chain === "Unknown") return ["unknown", "Responding", ""];
   if (chain !== "Deciding")
     return ["open", "Waiting", `in round ${status.round}, at ${status.step}`];
