@@ -16,6 +16,7 @@ import {
 import { blocksOf } from "../../tools/network/guides.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import { KubeGateway } from "../harness/network/kube-gateway.ts";
+import { withConsole } from "../harness/network/plugin-console.ts";
 import { killAllProcesses } from "../harness/network/pod-processes.ts";
 import { dialedBy } from "../harness/network/pod-sockets.ts";
 import { DirectAccess } from "./direct-access.ts";
@@ -206,8 +207,22 @@ it("keeps the fifth party out with one approval, and admits it with three", asyn
     .poll(() => statusOf("east"))
     .toMatchObject({ votes: [{ kind: "Admit", isWanted: false, approvals: 1, missing: 2 }] });
   expect(await memberOf(FIFTH)).toBeUndefined();
-  await Promise.all(["east", "south", "west"].map((party) => runAs(party, ADMIT)));
-  await expect.poll(() => memberOf(FIFTH), PATIENT).toMatchObject({ state: "active" });
+  await withConsole(networkOf("east").kube, async (ui) => {
+    await ui.follow(NETWORK);
+    const votes = ui.panel("Votes on members");
+    for (const text of ["1 of 3 approvals", /^Not approved by (?!.*north).*east/, /^reported \d/])
+      await ui.shows(text, votes);
+    expect(await ui.offPhoneScreen(/\d/, votes)).toEqual([]);
+    await ui.photograph("vote");
+    await ui.follow("Explorer");
+    await ui.follow("Validators");
+    await ui.shows("1 of 3 approvals", votes);
+    await Promise.all(["east", "south", "west"].map((party) => runAs(party, ADMIT)));
+    await expect.poll(() => memberOf(FIFTH), PATIENT).toMatchObject({ state: "active" });
+    await ui.shows("No admission or removal is proposed.", votes);
+    await ui.shows("partner", ui.row("Validators and bonds", FIFTH));
+    await ui.photograph("vote-done");
+  });
 });
 
 it("votes a running validator out against its party's will", async () => {

@@ -109,6 +109,8 @@ describe("a network of four validators", () => {
     await withConsole(fixture().kube, async (ui) => {
       await ui.shows(`mixed → ${tags.next}`);
       await ui.shows("margin 1, reserve");
+      await ui.shows(/^reported \d+ (s|min)/);
+      await ui.photograph("networks");
       await ui.follow("demo");
       const operator = ui.panel("Operator");
       await ui.shows("kubectl timecoin promote demo", operator);
@@ -117,11 +119,13 @@ describe("a network of four validators", () => {
       await ui.shows(fixture().kube.cluster.name, ui.row("Members", "val-3"));
       expect(await operator.locator("li b").allInnerTexts()).toEqual(["val-1", "val-2", "val-3"]);
       expect(await ui.barriers()).toEqual([]);
+      expect(await ui.cutOff(operator.locator("li, li *"))).toEqual([]);
       const [promoted] = await Promise.all([
         follow("upgrading", "Promote", tags.next),
         operator.locator("li[aria-current=step]").waitFor(),
-        ui.shows(/No response from val-[123]/),
+        ui.shows(/Restarting: val-[123]/).then(() => ui.photograph("rollout")),
       ]);
+      expect((await ui.history()).join("\n")).not.toMatch(/no port forward.*404/);
       expect(promoted).toMatchObject({
         touched: ["demo-val-1-0", "demo-val-2-0", "demo-val-3-0"],
         doing: "Complete",
@@ -161,7 +165,16 @@ describe("a network of four validators", () => {
     const { height, blockHash } = await network().nodeStatus("demo-val-0-0");
     expect((await follow("lifecycle", "Suspend")).doing).toBe("Suspended");
     expect(await network().pods()).toEqual([]);
-    expect((await follow("lifecycle", "Start again")).output).toContain("demo-rpc.upgrading.svc");
+    await withConsole(fixture().kube, async (ui) => {
+      await ui.follow("demo");
+      await ui.shows("The network is suspended.");
+      const [{ output }] = await Promise.all([
+        follow("lifecycle", "Start again"),
+        ui.shows("Starting", ui.panel("Members")).then(() => ui.photograph("starting")),
+      ]);
+      expect(output).toContain("demo-rpc.upgrading.svc");
+      await ui.shows("Deciding blocks.");
+    });
     // The Service gets its endpoints a moment after the pods are Ready.
     await expect.poll(() => network().rpc("getblockhash", [height])).toBe(blockHash);
   });
