@@ -20,7 +20,9 @@ export const REAL_TIME_BUDGET: Readonly<Record<string, FileBudget>> = {
   // The console in real incidents, and the pages in a second browser.
   "e2e/process/{console-incidents,firefox}.test.ts": { minutes: 2 },
   // The logic of each has tests on the fake API server. Three run side by side.
-  "e2e/cluster/{deletion,drift,groups,invalid-specs,keys,recovery}.test.ts": { minutes: 10 },
+  "e2e/cluster/{console,deletion,drift,groups,invalid-specs,keys,recovery}.test.ts": {
+    minutes: 11,
+  },
   // A mutant whose tests time out counts as killed, so this must not run at a low priority.
   "e2e/release/mutants.test.ts": { minutes: 5, share: 0.025 },
   // Daemons on loopback.
