@@ -17,15 +17,19 @@ export const REAL_TIME_BUDGET: Readonly<Record<string, FileBudget>> = {
   "e2e/process/{argocd-health,http-route,npm-install,vault-failover}.test.ts": {
     minutes: 5,
   },
+  // The console in real incidents, and the pages in a second browser.
+  "e2e/process/{console-incidents,firefox}.test.ts": { minutes: 2 },
   "e2e/image/systemd.test.ts": { minutes: 3 },
   // The logic of each has tests on the fake API server. Three run side by side.
-  "e2e/cluster/{deletion,drift,groups,invalid-specs,keys,recovery}.test.ts": { minutes: 10 },
+  "e2e/cluster/{console,deletion,drift,groups,invalid-specs,keys,recovery}.test.ts": {
+    minutes: 11,
+  },
   // A mutant whose tests time out counts as killed, so this must not run at a low priority.
-  "e2e/release/mutants.test.ts": { minutes: 5, share: 0.025 },
+  "e2e/release/mutants.test.ts": { minutes: 2, share: 0.01 },
   // Daemons on loopback.
   "e2e/release/chaos-verdicts.test.ts": { minutes: 12 },
   "e2e/release/exactly-once.test.ts": { minutes: 5, share: 0.1 },
-  "e2e/release/faults.test.ts": { minutes: 8, share: 0.1 },
+  "e2e/release/faults.test.ts": { minutes: 5, share: 0.05 },
   "e2e/release/fuzz.test.ts": { minutes: 2, share: 0.1 },
   "e2e/release/planted-builds.test.ts": { minutes: 9 },
   // Clusters of their own. Their minutes include the creation of the cluster.
