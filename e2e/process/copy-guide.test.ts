@@ -1,6 +1,6 @@
 // Runs the commands of copies.md on a stored backup, with real nodes. shipping.test.ts runs its command for a bucket.
 
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readSeedFile } from "@timecoin/node/adapters/signer/seed-file";
 import { createState } from "@timecoin/node/backup/state/create-state";
@@ -133,8 +133,6 @@ it("runs an experiment on a copy, and leaves no balance in the report of a failu
     "node.mempool.maxTxs": 4_321,
     copyOf: expect.stringContaining(toHex(genesisHash)),
   });
-  expect(readdirSync(inFolder("report/devnet/node-1")).toSorted()).toEqual([
-    "config.yaml",
-    "node.log",
-  ]);
+  const kept = globSync("**/*.*", { cwd: inFolder("report/devnet") }).toSorted();
+  expect(kept).toEqual([1, 2, 3, 4].map((number) => `node-${number}/node.log`));
 });

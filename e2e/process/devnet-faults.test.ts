@@ -1,12 +1,21 @@
 // The examples of devnet.md that cause faults, as one test file of a user's project, and a devnet on another address.
 
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempDisposableSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { lockDataDir } from "@timecoin/node/adapters/data-dir-lock";
 import { connect } from "@timecoin/sdk";
 import { type DevnetOptions, startDevnet } from "@timecoin/sdk/testing";
 import { execa } from "execa";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { installPrograms, listingOf } from "../../tools/network/guides.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { programPath } from "../../tools/programs/program-path.ts";
@@ -53,11 +62,24 @@ it("refuses an impossible fault without harm, and stops a frozen node", async ()
     expect(faults.goBackTo(1e6)).rejects.toMatchObject(refusal("the last block is")),
   ]);
   await faults.freeze();
+  await expect(faults.goBackTo(1)).rejects.toMatchObject(refusal("not stopped or frozen"));
+  await faults.restart();
   await faults.goBackTo(1);
   await network.fund(devnet.accounts[0]?.address ?? "", "1");
   await faults.freeze();
   await devnet.stop();
   await expect(faults.end()).rejects.toMatchObject({ code: "DEVNET_NODE_EXITED" });
+});
+
+it("leaves no frozen node behind if it is killed", async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-faults-"));
+  const args = [programPath("timed"), "devnet", "-n", "1", "--faults", "--dir", folder.path];
+  const devnet = execa(process.execPath, args, { reject: false });
+  devnet.stdin.write('{"fault": "freeze"}\n');
+  for await (const line of devnet) if (line === "{}") devnet.kill("SIGKILL");
+  const lock = () => lockDataDir(join(folder.path, "node-1/data")).catch(() => undefined);
+  await (await vi.waitUntil(lock, { timeout: 60_000, interval: 200 })).release();
+  expect(readFileSync(join(folder.path, "node-1/node.log"), "utf8")).toContain("stopp");
 });
 
 it("serves clients on another address, with the given setting and parameter", async () => {

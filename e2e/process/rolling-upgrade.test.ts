@@ -5,7 +5,7 @@
 
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { withSupportedRules } from "@timecoin/node/devnet/chaos/supported-rules";
+import { findNewestRules } from "@timecoin/node/devnet/chaos/supported-rules";
 import { PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
 import * as currentSdk from "@timecoin/sdk";
 import { fileStore } from "@timecoin/sdk/file-store";
@@ -98,9 +98,7 @@ it("upgrades a network of the previous release and its rules under load, and its
   await using held = new AsyncDisposableStack();
   const { path: checkout, sdk: oldSdk } = held.use(await checkOutPreviousRelease());
   const builds = [join(checkout, "node/src/timed.ts"), TIMED];
-  expect((await withSupportedRules({ validators: 4 }, builds, process.env)).network).toMatchObject({
-    parameters: { rulesVersion: `${NEWEST_RULES_OF_BOTH}` },
-  });
+  expect(await findNewestRules(builds, process.env)).toBe(NEWEST_RULES_OF_BOTH);
   // Until such a chain has voted, validators of 0.3.0 send frames that this checkout only ignores.
   const parameters = { rulesVersion: 1, emptyBlockIntervalMs: 500, minBlockMs: 200 } as const;
   const network = await LocalNetwork.create(4, parameters, { accounts: 10 });

@@ -3,12 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  CRASH_MS,
-  type HostedChange,
-  type MemberHost,
-  TTL_MARGIN_MS,
-} from "@timecoin/chaos/live/member-host";
+import { CRASH_MS, type HostedChange, type MemberHost } from "@timecoin/chaos/live/member-host";
 import type { Change } from "@timecoin/chaos/plan/changes";
 import type { Absence } from "@timecoin/chaos/plan/experiment";
 import type { NewBuild } from "./chaos/devnet-upgrade.ts";
@@ -37,12 +32,10 @@ interface Slot {
   waker?: ChildProcess | undefined;
 }
 
-/** Sends SIGCONT to a process after a time, whatever becomes of this program. */
-function wakeLater(pid: number, afterMs: number): ChildProcess {
-  const command = `sleep ${Math.ceil(afterMs / 1_000)}; kill -CONT ${pid}`;
-  const waker = spawn("/bin/sh", ["-c", command], { detached: true, stdio: "ignore" });
-  waker.unref();
-  return waker;
+/** Sends SIGCONT to a process when this program is gone, which closes the pipe. The node then notices that, and stops. */
+function wakeAtExit(pid: number): ChildProcess {
+  const command = `read _; kill -CONT ${pid}`;
+  return spawn("/bin/sh", ["-c", command], { detached: true, stdio: ["pipe", "ignore", "ignore"] });
 }
 
 /** DEVNET/NODE/FILE, from the report's directory. A report must not show where that is. */
@@ -101,8 +94,8 @@ export class DevnetMembers implements MemberHost {
     return process;
   }
 
-  async takeAway(name: string, action: Absence, forMs: number): Promise<void> {
-    if (action === "Pause") return this.#pause(name, forMs + TTL_MARGIN_MS);
+  async takeAway(name: string, action: Absence): Promise<void> {
+    if (action === "Pause") return this.#pause(name);
     const slot = this.#slot(name);
     slot.isHeldDown = true;
     if (action === "Crash") {
@@ -129,7 +122,7 @@ export class DevnetMembers implements MemberHost {
     const goOn = async (): Promise<void> => {
       const name = due.shift();
       if (name === undefined) return;
-      await this.takeAway(name, "PodDelete", 0);
+      await this.takeAway(name, "PodDelete");
       // As in a cluster, a member that is held down gets the new build last.
       const upgraded = due.length > 0 ? [name] : this.#slots.keys();
       if (change === "Upgrade") for (const each of upgraded) this.#upgraded.add(each);
@@ -145,21 +138,18 @@ export class DevnetMembers implements MemberHost {
     return Promise.resolve(change === "Upgrade" ? { ...hosted, upgrade } : hosted);
   }
 
-  /** Freezes a process for at most this long. */
-  #pause(name: string, atMostMs: number): void {
+  #pause(name: string): void {
     const slot = this.#slot(name);
     const { pid } = slot.process;
     if (pid === undefined) return;
-    slot.waker = wakeLater(pid, atMostMs);
+    slot.waker ??= wakeAtExit(pid);
     slot.process.kill("SIGSTOP");
   }
 
   #resume(name: string): void {
     const slot = this.#slot(name);
     slot.process.kill("SIGCONT");
-    // Signals the group, so that the shell's `sleep` ends too.
-    if (slot.waker?.pid !== undefined && slot.waker.exitCode === null)
-      process.kill(-slot.waker.pid, "SIGTERM");
+    slot.waker?.kill("SIGKILL");
     slot.waker = undefined;
   }
 

@@ -2,7 +2,7 @@
 
 import { checkGenesisPlan, type GenesisFile, parametersFor } from "@timecoin/protocol/genesis";
 import { inheritedParametersOf } from "@timecoin/protocol/genesis/inherited-state";
-import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { closest } from "@timecoin/protocol/types/errors/closest";
 import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { CONFIG_LEAVES, type ConfigLeaf, leafAt } from "@timecoin/runtime/daemon/config-leaves";
@@ -18,15 +18,18 @@ export type GenesisParameters = NonNullable<GenesisFile["parameters"]>;
 const OF_THE_DEVNET =
   /^(profile|genesisHash|rpc\.enabled|log\.format|p2p\.(advertise|peers)|\w+\.(host|port))$/;
 
+const wrongSetting = (reason: string): CodedError =>
+  new CodedError("CLI_USAGE", reason, {
+    action: "Choose a key and a value from docs/reference/config.md.",
+  });
+
 function leafOf(key: string): ConfigLeaf {
   const leaf = leafAt(key);
   if (leaf === undefined) {
     const paths = CONFIG_LEAVES.map(({ path }) => path);
     const meant = closest(key, paths);
     const hint = meant === undefined ? "" : `; did you mean ${meant}?`;
-    throw new CodedError("CLI_USAGE", `a node has no setting ${key}${hint}`, {
-      action: "Choose a key from docs/reference/config.md.",
-    });
+    throw wrongSetting(`a node has no setting ${key}${hint}`);
   }
   if (leaf.isPath || OF_THE_DEVNET.test(key))
     throw new CodedError("CLI_USAGE", `the devnet sets ${key} itself`, {
@@ -51,12 +54,12 @@ export interface RunSettings {
   readonly config: NodeConfig;
 }
 
-/** @throws CodedError CLI_USAGE or CONFIG_INVALID. */
+/** @throws CodedError CLI_USAGE. */
 export function checkSettings({ settings = {}, host }: NetworkOptions): RunSettings {
   const flags = new Map(Object.entries(settings).map(([key, text]) => [leafOf(key), text]));
   const loaded = loadConfig({ env: REQUIRED, flags, directory: "." });
   // The user has typed no flag of `timed run`.
-  if (!loaded.ok) throw new CodedError(loaded.code, loaded.reason.replaceAll(/ \(flag \S+\)/g, ""));
+  if (!loaded.ok) throw wrongSetting(loaded.reason.replaceAll(/ \(flag \S+\)/g, ""));
   const variables = {
     ...Object.fromEntries([...flags].map(([{ variable }, text]) => [variable, text])),
     ...(host !== undefined && { TIMECOIN_RPC_HOST: host, TIMECOIN_OPS_HOST: host }),
@@ -84,7 +87,7 @@ export const allParametersOf = (validators: number, { parameters, state }: NewGe
 
 /**
  * @param defaults parameters that the user's replace.
- * @throws CodedError GENESIS_INVALID, and as openWholeState.
+ * @throws CodedError CLI_USAGE, and as openWholeState.
  */
 export function checkNewGenesis(
   network: NetworkOptions,
@@ -104,6 +107,9 @@ export function checkNewGenesis(
     state: state?.summary.state,
     allocations: [],
   };
-  orThrow(checkGenesisPlan(plan, validators));
-  return genesis;
+  const checked = checkGenesisPlan(plan, validators);
+  if (checked.ok) return genesis;
+  throw new CodedError("CLI_USAGE", checked.reason, {
+    action: "Choose a parameter and a value from docs/reference/protocol.md#genesis.",
+  });
 }

@@ -10,7 +10,6 @@ import {
   FaultRequestSchema,
   type FaultResponse,
 } from "@timecoin/sdk/node/devnet-schema";
-import * as z from "zod";
 import { type DevnetAdmin, openDevnetAdmin } from "./devnet-admin.ts";
 import type { DevnetMembers } from "./devnet-members.ts";
 import { type DevnetPlan, type NodePlan, opsUrlOf, rpcUrlOf } from "./devnet-plan.ts";
@@ -93,13 +92,13 @@ class RequestedFaults {
   async #stop(nodes: readonly NodePlan[]): Promise<void> {
     const { members } = this.#options;
     for (const node of nodes) this.#away.add(node);
-    await Promise.all(nodes.map(({ name }) => members.takeAway(name, "Kill", 0)));
+    await Promise.all(nodes.map(({ name }) => members.takeAway(name, "Kill")));
   }
 
   async #freeze(nodes: readonly NodePlan[]): Promise<void> {
     for (const node of nodes.filter((one) => !this.#away.has(one))) {
       this.#away.add(node);
-      await this.#options.members.takeAway(node.name, "Pause", MAX_FAULT_MS);
+      await this.#options.members.takeAway(node.name, "Pause");
     }
   }
 
@@ -152,18 +151,26 @@ class RequestedFaults {
     }
   }
 
+  /** A refusal changes nothing. */
   async #goBackTo(height: number): Promise<void> {
     const { directory, plan } = this.#options;
     const lowest = Math.max(1, plan.stateBlocks ?? 0);
     if (height < lowest) throw refusal(`the earliest block of this devnet is ${lowest}`);
-    const nodes = this.#named();
-    // Any node may be the only one that has the block.
-    await Promise.all([...this.#away].map((node) => this.#bringBack(node)));
-    const reached = await Promise.all(nodes.map((node) => this.#heightOf(node)));
-    const highest = Math.max(...reached);
+    const { timeoutMs, stop } = this.#options;
+    const present = this.#present();
+    const statuses = await Promise.all(
+      present.map((node) => readStatus(opsUrlOf(node), timeoutMs, stop)),
+    );
+    const highest = Math.max(0, ...statuses.map((status) => status?.height ?? 0));
+    if (highest === 0) throw refusal("going back needs a node that is not stopped or frozen");
     if (height > highest) throw refusal(`the last block is ${highest}, not ${height}`);
-    const source = nodes[reached.indexOf(highest)]?.name ?? "";
-    await this.#stop(nodes);
+    const fits = statuses.map(
+      (status) => status?.store.baseHeight === 1 && status.height >= height,
+    );
+    const source = present[fits.indexOf(true)]?.name;
+    if (source === undefined)
+      throw refusal("going back needs block 1, which the nodes have pruned");
+    await this.#stop(this.#named());
     try {
       await undoBlocks(directory, this.#admin.genesis, { source, height });
     } finally {
@@ -205,5 +212,6 @@ export async function serveFaults(
 function parseRequest(line: string): FaultRequest {
   const parsed = FaultRequestSchema.safeParse(JSON.parse(line));
   if (parsed.success) return parsed.data;
-  throw refusal(z.prettifyError(parsed.error));
+  const problems = parsed.error.issues.map(({ path, message }) => [...path, message].join(": "));
+  throw refusal(`the request is not valid: ${problems.join("; ")}`);
 }

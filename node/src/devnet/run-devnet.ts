@@ -34,6 +34,7 @@ import {
 import { endOf, tailOf } from "./node-process.ts";
 import { restarter } from "./node-restarts.ts";
 import { heldStarter } from "./node-starter.ts";
+import { finishReplacement } from "./replace-data.ts";
 import type { FaultChannel } from "./requested-faults.ts";
 import { slowerPaceOf, startLimitMs } from "./shared-machine.ts";
 import { sharedStarter } from "./shared-processes.ts";
@@ -262,6 +263,7 @@ async function run(options: DevnetOptions, directory: string, isKept: boolean): 
   const settings = checkSettings(options);
   const { plan, claim, isNew } = await preparePlan(options, directory);
   try {
+    finishReplacement(directory);
     // Loaded only here, to keep the first start fast.
     if (!isNew)
       await (await import("./migrate-devnet.ts")).migrateDevnet(directory, plan, options.out);

@@ -1,7 +1,7 @@
 // Takes a stopped devnet back to an earlier block, as a restore from a backup would. Every node also forgets what it
 // has signed since. That is safe only here, where no other node can have seen those signatures.
 
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
 import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
@@ -14,6 +14,7 @@ import { signStatePath } from "../adapters/signer/sign-state-file.ts";
 import { appendBlocks } from "../backup/append-blocks.ts";
 import { chainDirectory, finished } from "../daemon/open-chain.ts";
 import { devnetPaths } from "./devnet-plan.ts";
+import { replaceData } from "./replace-data.ts";
 
 // oxlint-disable-next-line require-await -- appendBlocks takes an asynchronous source
 async function* blocksUpTo(store: LevelStore, last: Height): AsyncGenerator<CertifiedBlock> {
@@ -50,18 +51,15 @@ export async function undoBlocks(
   genesis: Genesis,
   { source, height }: { readonly source: string; readonly height: Height },
 ): Promise<void> {
-  const { dataDirectory } = devnetPaths(directory);
-  const chain = mkdtempSync(join(directory, "earlier-chain-"));
-  try {
-    await writeChain(chainDirectory(dataDirectory(source)), chain, genesis, height);
-    const signed = { genesisHash: genesisHashOf(genesis), seenHeight: height, signedUpTo: height };
+  const from = chainDirectory(devnetPaths(directory).dataDirectory(source));
+  const signed = { genesisHash: genesisHashOf(genesis), seenHeight: height, signedUpTo: height };
+  await replaceData(directory, async (folder) => {
+    const chain = chainDirectory(join(folder, source));
+    await writeChain(from, chain, genesis, height);
     for (const { name, publicKey } of genesis.validators) {
-      const dataDir = dataDirectory(name);
-      rmSync(dataDir, { recursive: true, force: true });
-      cpSync(chain, chainDirectory(dataDir), { recursive: true });
+      const dataDir = join(folder, name);
+      if (name !== source) cpSync(chain, chainDirectory(dataDir), { recursive: true });
       initSignState({ statePath: signStatePath(dataDir), publicKey, ...signed });
     }
-  } finally {
-    rmSync(chain, { recursive: true, force: true });
-  }
+  });
 }

@@ -94,6 +94,8 @@ function readerOf(child: ChildProcessWithoutNullStreams): () => Promise<unknown>
   return async (): Promise<unknown> => {
     const { done, value } = await lines.next();
     if (done === true) throw await ending;
+    // What it has printed so far does not explain a later exit.
+    log = "";
     return JSON.parse(value);
   };
 }
@@ -117,6 +119,8 @@ export async function startDevnet(options: DevnetOptions = {}): Promise<TestDevn
   const channel = faults ? ["--faults"] : ["--json", "--stop-with-stdin"];
   const child = spawn(program, [...first, "devnet", ...channel, ...sizes, ...args], {
     env: { ...process.env, PATH: searchPath() },
+    // It must outlive a kill of this process group, to stop its nodes and remove its directory.
+    detached: true,
   });
   const readLine = readerOf(child);
   // If the devnet has ended, readLine() reports why.

@@ -36,7 +36,7 @@ import {
   removeDevnet,
   runOnDevnet,
 } from "./run-on-devnet.ts";
-import { withSupportedRules } from "./supported-rules.ts";
+import { findNewestRules, withSupportedRules } from "./supported-rules.ts";
 
 interface CompareOptions {
   /** The comparison's directory; a new one under chaos-reports if absent. */
@@ -180,14 +180,17 @@ async function prepareSides({ programs, network, changes, timedEntry, ...options
     baseline: await buildOf(programs.baseline),
     candidate: await buildOf(programs.candidate),
   };
-  const others = SIDES.map((side) => programs[side] && builds[side].timedEntry);
-  const common = await withSupportedRules(network, others, named);
+  const rulesOf = (side: Side) =>
+    findNewestRules([programs[side] && builds[side].timedEntry], named);
+  const newest = [await rulesOf("baseline"), await rulesOf("candidate")] as const;
+  const baseline = withSupportedRules(network, newest[0], Math.min(...newest));
+  const candidate = withSupportedRules(changed(network, changes), newest[1], Math.min(...newest));
   const sides = {
-    baseline: { ...common.network, ...builds.baseline },
-    candidate: { ...changed(common.network, changes), ...builds.candidate },
+    baseline: { ...baseline.network, ...builds.baseline },
+    candidate: { ...candidate.network, ...builds.candidate },
   };
   for (const side of SIDES) checkNetwork(sides[side]);
-  return { sides, warnings: common.note === undefined ? [] : [common.note] };
+  return { sides, warnings: candidate.note === undefined ? [] : [candidate.note] };
 }
 
 /** @throws CodedError for the file, the programs, the experiment or the directory. No verdict is an error. */

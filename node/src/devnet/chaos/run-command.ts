@@ -14,7 +14,7 @@ import type { NetworkOptions } from "../network-options.ts";
 import { timedProgramOf } from "../timed-program.ts";
 import { buildArgument, networkArguments, pathArgument, programIn } from "./replay.ts";
 import { removeDevnet, runOnDevnet } from "./run-on-devnet.ts";
-import { withSupportedRules } from "./supported-rules.ts";
+import { findNewestRules, withSupportedRules } from "./supported-rules.ts";
 
 export interface ChaosRunOptions extends NetworkOptions {
   readonly file: string;
@@ -73,7 +73,7 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult
   const upgradeTo =
     options.upgradeTo === undefined ? undefined : await timedProgramOf(options.upgradeTo, env);
   const named = [timed === undefined ? undefined : timedEntry, upgradeTo?.entry];
-  const { network, note } = await withSupportedRules(options, named, env);
+  const { network, note } = withSupportedRules(options, await findNewestRules(named, env));
   if (note !== undefined) say(`note: ${note}`);
   const startedAt = new Date(options.nowMs()).toISOString();
   const directory = resolve(options.out ?? reportDirectory(name, startedAt));

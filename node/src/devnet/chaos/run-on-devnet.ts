@@ -43,6 +43,7 @@ import { sharedStarter } from "../shared-processes.ts";
 import { newBuildOf, requireUpgradeFits, type UpgradeOptions } from "./devnet-upgrade.ts";
 import { reportedSettingsOf } from "./reported-settings.ts";
 import { sourceCommitOf } from "./source-commit.ts";
+import { inReport, outsideReport } from "./work-directory.ts";
 
 const FIRST_BLOCK_MS = 120_000;
 const STOP_TIMEOUT_MS = 10_000;
@@ -101,7 +102,6 @@ function writePlan(
   nodes: readonly NodePlan[],
 ): DevnetPlan {
   const { directory, logLevel, randomBytes } = options;
-  makeFolder(directory);
   return writeDevnet({
     directory,
     nodes,
@@ -147,7 +147,12 @@ const outTo =
   (text: string): void =>
     say(text.trimEnd().replace(/^==> /, ""));
 
-async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Observations> {
+/** @param targets the file for Prometheus. */
+async function runOn(
+  options: DevnetRunOptions,
+  plan: DevnetPlan,
+  targets: string,
+): Promise<Observations> {
   const { directory, spec, say, signals, application } = options;
   const { genesis, urlOf, faults, ...admin } = openDevnetAdmin(directory, plan);
   const keys = readKeyFile(devnetPaths(directory).accountKey(plan.accounts[0]?.name ?? ""));
@@ -161,7 +166,6 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
     onCrash: () => crashed.abort(),
     newBuild: newBuildOf(directory, plan, options),
   });
-  const { targets } = devnetPaths(directory);
   try {
     const { rulesVersion = 1 } = genesis.parameters;
     say(`starting ${plan.nodes.length} validators under rules version ${rulesVersion}`);
@@ -207,17 +211,6 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
   }
 }
 
-/** Pipelines publish the report directory, so it must contain neither keys nor the balances of a copied chain. */
-function removeSecrets(directory: string, { nodes, accounts, stateBlocks }: DevnetPlan): void {
-  const { validatorKey, nodeKey, adminToken, accountKey, dataDirectory } = devnetPaths(directory);
-  const files = [
-    ...nodes.flatMap(({ name }) => [validatorKey(name), nodeKey(name), adminToken(name)]),
-    ...accounts.map(({ name }) => accountKey(name)),
-    ...(stateBlocks === undefined ? [] : nodes.map(({ name }) => dataDirectory(name))),
-  ];
-  for (const file of files) rmSync(file, { recursive: true, force: true });
-}
-
 /** @throws CodedError CLI_USAGE, and as checkSettings and checkNewGenesis. */
 export function checkNetwork(network: NetworkOptions) {
   const genesis = checkNewGenesis(network, { faultInjection: true });
@@ -260,13 +253,19 @@ export async function runOnDevnet(options: DevnetRunOptions): Promise<Observatio
       const source = new PrometheusAlerts(alerts);
       await requireRules({ alerts, source, clock: SYSTEM_CLOCK, stop: options.signals.stop });
     }
-    const plan = writePlan(options, genesis, nodes);
-    return await runOn({ ...options, variables }, plan)
-      .catch((error: unknown) => {
-        say(`the logs of the devnet: ${directory}`);
-        throw error;
-      })
-      .finally(() => removeSecrets(directory, plan));
+    makeFolder(directory);
+    const work = (genesis.state === undefined ? inReport : outsideReport)(directory);
+    const own = { ...options, variables, directory: work.path };
+    let plan: DevnetPlan | undefined;
+    try {
+      plan = writePlan(own, genesis, nodes);
+      return await runOn(own, plan, devnetPaths(directory).targets);
+    } catch (error) {
+      if (plan !== undefined) say(`the logs of the devnet: ${directory}`);
+      throw error;
+    } finally {
+      work.close(plan);
+    }
   } finally {
     claim.release();
   }

@@ -111,6 +111,7 @@ export async function submit(url: Target, hex: string, signal?: AbortSignal): Pr
       `${nameOf(url)}: sendrawtransaction: ${cause.code}: ${cause.message}`,
       {
         cause,
+        action: cause.action,
       },
     );
   }
