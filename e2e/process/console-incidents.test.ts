@@ -5,12 +5,18 @@ import type { RunningConsole } from "@timecoin/console/server/start-console";
 import { startDevnetConsole } from "@timecoin/node/devnet/devnet-console";
 import { adminUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { connect, generateKey, parseKey } from "@timecoin/sdk";
+import { startDevnet } from "@timecoin/sdk/testing";
 import { execa } from "execa";
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from "vitest";
 import { launchBrowser } from "../../tools/programs/browser.ts";
 import { ConsolePage } from "../harness/console-page.ts";
-import { LocalNetwork, type LocalNode, TIME_CLI } from "../harness/processes/local-network.ts";
+import {
+  LocalNetwork,
+  type LocalNode,
+  TIME_CLI,
+  TIMED,
+} from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 120_000;
 const HEALTHY = "The chain survives the loss of 1 more validator.";
@@ -154,4 +160,20 @@ it("shows the fee and the origin of a payment that spends a reward", async () =>
   await ui.photograph("spent-reward");
   await ui.panel("Spends").getByRole("link").first().click();
   await ui.shows("signed this block hash");
+});
+
+it("shows the present chain after a restore, and says that blocks are undone", async () => {
+  await using devnet = await startDevnet({ faults: true, timed: [process.execPath, TIMED] });
+  const [alice, bob] = devnet.accounts;
+  if (alice === undefined || bob === undefined) throw new Error("a devnet has accounts");
+  const paid = await devnet.network.send({ from: alice.key, to: bob.address, amount: "111" });
+  const path = `networks/local/devnet/explorer/blocks/${paid.height}`;
+  const restored = await ConsolePage.open(browser, `${devnet.consoleUrl}${path}`);
+  onTestFinished(() => restored.page.context().close());
+  await restored.shows("Final, verified in this browser");
+  await restored.shows(paid.blockhash);
+  await devnet.faults.goBackTo(paid.height - 1);
+  await restored.shows("The chain has gone back to an earlier block");
+  await restored.shows(await devnet.network.call("getblockhash", { height: paid.height }));
+  await restored.shows("Final, verified in this browser");
 });

@@ -165,7 +165,7 @@ class RequestedFaults {
     if (highest === 0) throw refusal("going back needs a node that is not stopped or frozen");
     if (height > highest) throw refusal(`the last block is ${highest}, not ${height}`);
     const fits = statuses.map(
-      (status) => status?.store.baseHeight === 1 && status.height >= height,
+      (status) => status?.store?.baseHeight === 1 && status.height >= height,
     );
     const source = present[fits.indexOf(true)]?.name;
     if (source === undefined)

@@ -1,6 +1,6 @@
 // The frame of the page, and which view an address shows. A devnet has neither a list of networks nor experiments.
 
-import type { ComponentChildren, JSX } from "preact";
+import { type ComponentChildren, Fragment, type JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import type { NetworkView } from "../api.ts";
 import { Address } from "./explorer/address.tsx";
@@ -12,12 +12,14 @@ import { Rules } from "./explorer/rules.tsx";
 import { Search, SearchForm } from "./explorer/search.tsx";
 import { Transaction } from "./explorer/transaction.tsx";
 import { Validators } from "./explorer/validators.tsx";
+import { whole } from "./format.ts";
 import { type Load, read, useLoad } from "./load.ts";
 import { go, pathIn, urlOf, usePath } from "./location.ts";
 import { type OpenNetwork, useOpenNetwork } from "./open-network.ts";
 import { Link } from "./parts/link.tsx";
 import { Loaded } from "./parts/loaded.tsx";
 import { Empty, Heading } from "./parts/panel.tsx";
+import { Banner } from "./parts/state.tsx";
 import { ChainBanner } from "./views/chain-banner.tsx";
 import { Consensus } from "./views/consensus.tsx";
 import { ExperimentPage, Experiments } from "./views/experiments.tsx";
@@ -64,14 +66,8 @@ function explorerPage(open: OpenNetwork, [kind, id]: readonly string[]): JSX.Ele
   return kind === "search" ? <Search open={open} text={id} /> : <Missing />;
 }
 
-function Views({
-  view,
-  path: [tab, ...rest],
-}: {
-  readonly view: NetworkView;
-  readonly path: readonly string[];
-}): JSX.Element {
-  const open = useOpenNetwork(view);
+function viewAt(open: OpenNetwork, [tab, ...rest]: readonly string[]): JSX.Element {
+  const { view } = open;
   if (tab === undefined) return <NetworkPage open={open} />;
   if (tab === "consensus") return <Consensus open={open} />;
   if (tab === "explorer" && view.doing === "Suspended") return <ChainBanner view={view} />;
@@ -81,6 +77,27 @@ function Views({
     <Experiments open={open} />
   ) : (
     <ExperimentPage open={open} name={rest[0]} />
+  );
+}
+
+function Views({
+  view,
+  path,
+}: {
+  readonly view: NetworkView;
+  readonly path: readonly string[];
+}): JSX.Element {
+  const open = useOpenNetwork(view);
+  return (
+    <Fragment key={open.changes}>
+      {open.undoneHeight !== undefined && (
+        <Banner tone="open" title="The chain has gone back to an earlier block.">
+          Block {whole(open.undoneHeight)}, which this page had seen, is undone, and earlier blocks
+          may be too. Their payments are no longer final. The page now shows the present chain.
+        </Banner>
+      )}
+      {viewAt(open, path)}
+    </Fragment>
   );
 }
 

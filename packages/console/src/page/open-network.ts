@@ -15,12 +15,23 @@ const VALIDATORS_MS = 10_000;
 export interface OpenNetwork {
   readonly view: NetworkView;
   readonly chain: Chain;
+  /** It rises whenever all that the page has read of the chain is no longer true. */
+  readonly changes: number;
+  /** The newest block that the page had when a restore last undid it. */
+  readonly undoneHeight: number | undefined;
   readonly recent: Load<RecentBlocks>;
   readonly finality: FinalityReadings;
   readonly to: (...rest: Path) => Path;
   readonly parties: Parties;
   /** As `Parties.nameOf`. */
   readonly nameOf: (publicKey: string) => string;
+}
+
+interface Seen {
+  genesisHash: string;
+  changes: number;
+  feed?: BlockFeed;
+  undoneHeight?: number;
 }
 
 /** The chain's validators, which only a consortium needs in every view. */
@@ -31,15 +42,20 @@ function useListed(chain: Chain, key: string, isNeeded: boolean): readonly Liste
 
 export function useOpenNetwork(view: NetworkView): OpenNetwork {
   const { id } = view;
+  const seen = useRef<Seen>({ genesisHash: "", changes: 0 }).current;
   // A network that is created again under its name is another chain.
-  const seen = useRef({ genesisHash: "", changes: 0 }).current;
   const { genesisHash } = view.chain ?? seen;
   if (seen.genesisHash !== "" && seen.genesisHash !== genesisHash) seen.changes++;
   seen.genesisHash = genesisHash;
+  if (seen.feed?.undoneHeight !== undefined) {
+    seen.undoneHeight = seen.feed.undoneHeight;
+    seen.changes++;
+  }
   const [chain, feed, finality] = useMemo(() => {
     const made = new Chain(id);
     return [made, new BlockFeed(made), new FinalityReadings()] as const;
   }, [id, seen.changes]);
+  seen.feed = feed;
   const [, setLoads] = useState(0);
   useEffect(() => {
     const stop = new AbortController();
@@ -53,6 +69,8 @@ export function useOpenNetwork(view: NetworkView): OpenNetwork {
   return {
     view,
     chain,
+    changes: seen.changes,
+    undoneHeight: seen.undoneHeight,
     recent: feed.load,
     finality,
     to: (...rest) => pathIn(id, ...rest),

@@ -68,7 +68,9 @@ export function PendingPayments({ open }: InNetwork): JSX.Element {
             <PaymentsTable open={open} transactions={transactions} />
           ) : (
             <Empty>
-              {total === 0 ? "No payment is waiting for a block." : "These have just become final."}
+              {total === 0
+                ? "No payment is waiting at this member. Other members may have some."
+                : "These have just become final."}
             </Empty>
           )
         }

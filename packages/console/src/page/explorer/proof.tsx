@@ -15,7 +15,9 @@ interface Props extends InNetwork {
 const DISPROOFS = new Set(["CHAIN_UNPROVEN", "TRUST_MISMATCH", "SDK_USAGE"]);
 
 export function Proof({ open, hash, what }: Props): JSX.Element {
-  const { data: proof, failure } = useLoad(JSON.stringify(what), () => open.chain.prove(what));
+  const { data: proof, failure } = useLoad(JSON.stringify([what, hash]), () =>
+    open.chain.prove(what),
+  );
   if (proof === undefined) {
     if (failure === undefined) return <Banner tone="busy" title="Verifying the signatures…" />;
     return (

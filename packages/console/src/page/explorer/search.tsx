@@ -74,7 +74,8 @@ export function Search({ open, text }: InNetwork & { readonly text: string }): J
             <Empty>
               Nothing is known as <code>{text}</code>. Search for a height, a block hash, a
               transaction id, an address, a reference, or a validator's name or key. A hash or id
-              needs all its 64 digits.
+              needs all its 64 digits. Only one member was asked, so a payment may be pending at
+              another.
             </Empty>
           )
         }

@@ -46,7 +46,10 @@ function readinessText({ quorum, parts }: ChainView): string {
   const ready = `${signing} of ${plural(total, "validator")} can sign`;
   if (parts !== undefined) {
     const names = some(parts.map((part) => `(${some(part)})`));
-    return `No link works between these groups: ${names}. At most ${ready} together, and a block needs ${needed}.`;
+    const split = `No link works between these groups: ${names}.`;
+    // Other links may be cut too, and not yet known as silent.
+    if (signing === 0 || signing >= needed) return split;
+    return `${split} At most ${ready} together, and a block needs ${needed}.`;
   }
   if (unknown > 0) return `${ready}, ${unknown} more may, and a block needs ${needed}.`;
   return signing < needed
