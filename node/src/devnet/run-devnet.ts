@@ -208,16 +208,14 @@ async function live(
     const faucetUrl = (await Promise.race([starting, death]))?.url;
     if (!options.stop.aborted) {
       webConsole = await openConsole(directory, plan, options);
-      const restarts = options.restartAfterMs !== undefined;
-      const cli = cliCommand(options.timedEntry);
       const report = {
         plan,
         directory,
-        cli,
+        cli: cliCommand(options.timedEntry),
         faucetUrl,
         consoleUrl: webConsole?.url,
         isKept,
-        restarts,
+        restarts: options.restartAfterMs !== undefined,
         sharesProcesses: options.sharesProcesses,
       };
       const devnet = { directory, plan, members, timeoutMs: firstBlockTimeoutMs, stop };

@@ -147,6 +147,12 @@ const outTo =
   (text: string): void =>
     say(text.trimEnd().replace(/^==> /, ""));
 
+function originsOf({ timedEntry, upgradeTo }: DevnetRunOptions, processes: DevnetMembers) {
+  const oldCommit = sourceCommitOf(timedEntry);
+  const newCommit = upgradeTo && sourceCommitOf(upgradeTo.entry);
+  return (name: string) => ({ commit: processes.isUpgraded(name) ? newCommit : oldCommit });
+}
+
 /** @param targets the file for Prometheus. */
 async function runOn(
   options: DevnetRunOptions,
@@ -187,11 +193,7 @@ async function runOn(
       await application.start({ urls, genesisText, ...(await fundNewKey(urls, keys.seed)) });
     }
     const alertSource = spec.alerts && new PrometheusAlerts(spec.alerts);
-    const oldCommit = sourceCommitOf(options.timedEntry);
-    const newCommit = options.upgradeTo && sourceCommitOf(options.upgradeTo.entry);
-    const originOf = (name: string) => ({
-      commit: processes.isUpgraded(name) ? newCommit : oldCommit,
-    });
+    const originOf = originsOf(options, processes);
     const setup = { settings: reportedSettingsOf(options, genesis) };
     const listener = {
       began: ({ name }: BegunStep) => application?.noteStep(name),
