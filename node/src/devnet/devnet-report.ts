@@ -75,7 +75,7 @@ export function devnetReport(options: ReportOptions): string {
   const accounts = plan.accounts.map(({ name, address, amount }) => ({
     account: name,
     address,
-    TIME: amount,
+    "initial TIME": amount,
     key: paths.accountKey(name),
   }));
   return [

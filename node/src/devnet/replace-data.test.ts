@@ -23,7 +23,7 @@ it.each([
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, text);
   }
-  finishReplacement(folder.path);
+  expect(finishReplacement(folder.path)).toBe(wanted === "new");
   const names = readdirSync(folder.path);
   const texts = names.map((name) => readFileSync(join(folder.path, name, "data/chain"), "utf8"));
   expect(texts).toEqual([wanted, wanted]);

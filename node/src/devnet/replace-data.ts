@@ -8,17 +8,18 @@ import { devnetPaths } from "./devnet-plan.ts";
 const COMPLETE = "new-data";
 const UNFINISHED = "new-data.unfinished";
 
-/** Completes or discards a replacement that was interrupted. */
-export function finishReplacement(directory: string): void {
+/** Completes or discards a replacement that was interrupted. Returns whether it has completed one. */
+export function finishReplacement(directory: string): boolean {
   rmSync(join(directory, UNFINISHED), { recursive: true, force: true });
   const complete = join(directory, COMPLETE);
-  if (!existsSync(complete)) return;
+  if (!existsSync(complete)) return false;
   for (const name of readdirSync(complete)) {
     const dataDir = devnetPaths(directory).dataDirectory(name);
     rmSync(dataDir, { recursive: true, force: true });
     renameSync(join(complete, name), dataDir);
   }
   rmdirSync(complete);
+  return true;
 }
 
 /** @param write fills the folder with one data directory for each node, under the node's name. If it throws, no node changes. */

@@ -104,9 +104,7 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
       .filter((flag) => flag !== "--validators" || options.validators !== kept.nodes.length)
       .join(", ");
     if (ignored !== "")
-      options.out(
-        `==> note: the existing devnet is unchanged; only a new devnet uses ${ignored}\n`,
-      );
+      options.out(`==> note: the devnet exists already, and only a new devnet uses ${ignored}\n`);
     return { plan: { ...kept, nodes }, claim, isNew: false };
   }
   const { validators, accounts, amount, logLevel, randomBytes } = options;
@@ -261,7 +259,8 @@ async function run(options: DevnetOptions, directory: string, isKept: boolean): 
   const settings = checkSettings(options);
   const { plan, claim, isNew } = await preparePlan(options, directory);
   try {
-    finishReplacement(directory);
+    if (finishReplacement(directory))
+      options.out("==> note: an interrupted goBackTo is now complete, and its blocks are undone\n");
     // Loaded only here, to keep the first start fast.
     if (!isNew)
       await (await import("./migrate-devnet.ts")).migrateDevnet(directory, plan, options.out);

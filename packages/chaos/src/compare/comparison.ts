@@ -42,7 +42,7 @@ export interface Comparison
 }
 
 const buildOf = (runs: readonly Run[]): ComparedBuild => ({
-  build: buildsOf(runs).join(" and ") || "unknown: no member responded",
+  build: buildsOf(runs).join(" and ") || "unknown, because no run has a report",
   tested: runs.find(({ tested }) => tested !== undefined)?.tested ?? null,
   runs: runs.map(({ startedAt, outcome, reasons, page }) => ({
     startedAt,
