@@ -349,7 +349,7 @@ it("reads a Secret for an export only, and overwrites no file", async () => {
 it("completes commands, options, networks and members", async () => {
   const lines = {
     res: "resume\nrestart\nrestore-keys\nrestore",
-    "chaos ": "run\nvalidate",
+    "chaos ": "run\nvalidate\nscenarios",
     "chaos run --r": "--replace",
     "fence --l": "--lift",
     "-n x top ": "demo",
