@@ -184,7 +184,7 @@ describe("the tarballs of a clone", () => {
     const changes = async () => (await shell(clone)`git status --porcelain`).stdout;
     expect(await changes()).toBe("");
     await expect(
-      shell(clone)`npm pack --workspace packages/chaos --pack-destination missing`,
+      shell(clone)`npm pack --workspace packages/chaos --pack-destination missing --loglevel error`,
     ).rejects.toThrow("ENOENT");
     await shell(clone)`npm run setup`;
     expect(await changes()).toBe("");
