@@ -13,6 +13,7 @@ import type { NodeIdentity } from "../adapters/ws-transport/handshake/node-ident
 import { openWsTransport, type WsTransport } from "../adapters/ws-transport/ws-transport.ts";
 import type { HeightContext } from "../consensus/api.ts";
 import type { ChainState } from "../driver/chain/chain-state.ts";
+import { coreSharingOf, dialIntervalMs } from "../driver/peers/all-to-all.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Metrics } from "../ports.ts";
 import type { OpenChain } from "./open-chain.ts";
@@ -50,6 +51,8 @@ export async function openTransport(options: OpenTransportOptions): Promise<WsTr
     lookup: faults?.lookup(lookup),
     isCutOff: faults && ((peerId) => faults.isPartitioned(peerId)),
     limits: options.sharesProcess === true ? { ...SHARED_LIMITS, ...limits } : limits,
+    dialIntervalMs: (length) =>
+      dialIntervalMs({ length }, coreSharingOf(genesis.profile, config.consensus)),
     clock: systemClock,
     random: systemRandom,
     log: log.child({ part: "peers" }),

@@ -24,6 +24,8 @@ export interface WsTransportOptions {
   readonly refuse?: readonly string[];
   /** The cluster's own address ranges, exempt from per-address limits and bans. */
   readonly clusterRanges?: readonly string[];
+  /** The time between two dials of a validator to others, in a large set of this size. */
+  readonly dialIntervalMs?: (validators: number) => number;
   /** The name resolver; the system's by default. */
   readonly lookup?: LookupFunction | undefined;
   /** Whether an injected partition prevents new links to the peer. */

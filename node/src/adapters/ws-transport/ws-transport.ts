@@ -87,8 +87,10 @@ export class WsTransport implements Transport {
       isValidator: options.role === "validator",
       isProtected: (peerId) => protectedPeers.isValidator(peerId),
       comingLeaders: () => protectedPeers.idsOf(this.#comingLeaders()),
-      yieldsTo: (peerId) => protectedPeers.dialsFirst(peerId, options.identity.nodeId),
-      sharesLargeSet: (peerId) => protectedPeers.shareLargeSet(peerId, options.identity.nodeId),
+      largeSetIntervalMs: (peerId) =>
+        protectedPeers.shareLargeSet(peerId, options.identity.nodeId)
+          ? options.dialIntervalMs?.(protectedPeers.validatorCount)
+          : undefined,
       lacksQuorum: () => protectedPeers.lacksQuorum(options.identity.nodeId, this.peers()),
       isGroupFull: (group) => this.#isGroupFull(group),
       outboundLinks: () => this.#table?.count(true) ?? 0,

@@ -43,3 +43,10 @@ export function allToAllMs({ length }: Sized, sharing: CoreSharing): number {
 
 /** After this long without a frame a link counts as silent, and no further link is expected. */
 export const quietMs = (set: Sized, sharing: CoreSharing): number => 4 * allToAllMs(set, sharing);
+
+/**
+ * The time between two dials of a large set's validator: 30 ms with a core each, and 1.5 s for 100 on two cores.
+ * On a crowded machine, a new link costs its two ends about 30 ms of CPU time.
+ */
+export const dialIntervalMs = (set: Sized, sharing: CoreSharing): number =>
+  (15 * allToAllMs(set, sharing)) / set.length;

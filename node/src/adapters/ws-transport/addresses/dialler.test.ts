@@ -14,7 +14,7 @@ const addressOf = (number: number, host = "host"): PeerAddress => {
 };
 
 /** A dialler whose dials the test ends; by default they hang. */
-function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false, yields = false) {
+function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false) {
   const clock = new VirtualClock();
   const validators = new Set<string>();
   const leaders: string[] = [];
@@ -39,8 +39,7 @@ function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false, yiel
     isValidator,
     outboundLinks: () => linked.size,
     isProtected,
-    yieldsTo: () => yields,
-    sharesLargeSet: () => validators.size > 31,
+    largeSetIntervalMs: (id) => (validators.size > 31 && validators.has(id) ? 300 : undefined),
     comingLeaders: () => leaders,
     lacksQuorum: () => apart.now,
     isGroupFull: (group) => fullGroups.has(group),
@@ -139,32 +138,33 @@ describe("dialler", () => {
       expect(dialled()).toBe(10);
     });
 
-    it("a large set dials all at once when it loses its quorum", () => {
+    it("a large set dials all at its usual pace when it loses its quorum", () => {
       const { clock, apart, lose, dialled } = loseTen(49, false);
       clock.advance(1_000);
       apart.now = true;
       lose(idOf(11));
-      clock.advance(500);
+      clock.advance(11 * 300 + 500);
       expect(dialled()).toBe(11);
     });
   });
 
-  it("lets peers dial first while they keep coming, and one that reconnects delays nobody", () => {
-    const { clock, book, validators, dials, dialler, lose } = openDialler({}, true, true);
-    for (const number of [1, 2, 3]) {
-      validators.add(idOf(number));
-      book.learn(addressOf(number), "source");
+  it("spaces the dials within a large set, begins with the leader, and delays no other peer", () => {
+    const { clock, book, validators, leaders, dials, succeeds, dialler } = openDialler({}, true);
+    for (let i = 1; i <= 40; i++) {
+      validators.add(idOf(i));
+      book.learn(addressOf(i), `source ${i}`);
     }
+    book.configure(addressOf(41));
+    leaders.push(idOf(7));
+    succeeds.set("all", true);
     const startMs = clock.monotonicMs();
-    dialler.linked(idOf(1), "first process");
+    dialler.linked(idOf(40), "first process");
     dialler.start();
-    clock.advance(2_000);
-    dialler.linked(idOf(2), "first process");
-    clock.advance(2_000);
-    lose(idOf(1));
-    dialler.linked(idOf(1), "second process");
-    clock.advance(10_000);
-    expect(dials).toEqual([{ id: idOf(3), atMs: startMs + 5_000 }]);
+    clock.advance(20_000);
+    const ofSet = dials.filter(({ id }) => validators.has(id));
+    expect(ofSet[0]).toEqual({ id: idOf(7), atMs: startMs });
+    expect(waits(ofSet)).toEqual(Array.from({ length: 38 }, () => 300));
+    expect(dials).toContainEqual({ id: idOf(41), atMs: startMs });
   });
 
   it("reaches a learned validator although configured peers hang in every dial", () => {
@@ -339,7 +339,7 @@ describe("dialler", () => {
     expect(untrusted.length).toBeLessThan(10);
   });
 
-  it("dials fewer than ten missing validators a second in a large set, and each of them within 10 s", () => {
+  it("dials the missing validators of a large set in turn", () => {
     const { clock, book, dials, validators, apart, succeeds, dialler } = openDialler({}, true);
     for (let i = 1; i <= 49; i++) {
       validators.add(idOf(i));
@@ -351,11 +351,11 @@ describe("dialler", () => {
     clock.advance(20_000);
     const before = dials.length;
     clock.advance(60_000);
-    expect(dials.length - before).toBeLessThan(600);
+    expect(dials.length - before).toBe(60_000 / 300);
     for (const validator of validators) {
       const times = dials.filter(({ id }) => id === validator);
-      expect(times.at(-1)?.atMs).toBeGreaterThanOrEqual(70_000);
-      expect(Math.max(...waits(times))).toBeLessThanOrEqual(10_000);
+      expect(times.at(-1)?.atMs).toBeGreaterThanOrEqual(80_000 - 2 * 49 * 300);
+      expect(Math.max(...waits(times))).toBeLessThan(2 * 49 * 300);
     }
   });
 

@@ -3,8 +3,7 @@
 //   are dialled until there are targetPeers outbound links.
 // - The address that has been due longest goes first. At a start all are due at once, and the coming
 //   leaders go first: they collect the votes.
-// - In a large set, a validator leaves half of the others to dial first, for as long as one of those
-//   connects every YIELD_MS. Dials that cross waste a handshake.
+// - A validator of a large set spaces its dials to the others, so that handshakes leave CPU time for the chain.
 // - Each address backs off exponentially, with jitter, from minBackoffMs up to maxBackoffMs
 //   (maxUntrustedBackoffMs for untrusted peers). Only a link that lasts stableAfterMs resets the
 //   backoff, so a flapping address is rarely dialled.
@@ -60,10 +59,8 @@ export interface DiallerOptions {
   readonly isProtected: (peerId: string) => boolean;
   /** The node ids of the validators, in the order in which they lead from now on. */
   readonly comingLeaders: () => readonly string[];
-  /** Whether that peer should be the one to dial, if both start together. */
-  readonly yieldsTo?: (peerId: string) => boolean;
-  /** Whether this node and that peer are both validators of a large set. */
-  readonly sharesLargeSet?: (peerId: string) => boolean;
+  /** If this node and that peer are both validators of a large set: the time between two dials to such peers. */
+  readonly largeSetIntervalMs?: (peerId: string) => number | undefined;
   /** Whether this node is a validator that is linked to less than a quorum. */
   readonly lacksQuorum: () => boolean;
   /** Whether this address group has reached its limit of outbound links to untrusted peers. */
@@ -86,7 +83,6 @@ const HURRY_EVERY_MS = 1_000;
 const NO_QUORUM_MS_PER_MISSING_PEER = 200;
 const LOST_DIAL_MS = 5_000;
 const SLOT_MS = 1_000;
-const YIELD_MS = 3_000;
 
 export class Dialler {
   readonly #options: DiallerOptions;
@@ -105,7 +101,7 @@ export class Dialler {
   #isRunning = false;
   /** Keeps a flapping peer from triggering a redial of all the others each time. */
   #hurryFromMs = -Infinity;
-  #yieldUntilMs = 0;
+  #nextSetDialMs = 0;
   #nextLostDialMs = 0;
 
   constructor(options: DiallerOptions) {
@@ -133,8 +129,6 @@ export class Dialler {
     const entry = book.get(peerId);
     if (entry === undefined) return;
     const isBack = this.#isLost(entry) && entry.session === session;
-    if (!entry.isDialing && this.#yields(entry))
-      this.#yieldUntilMs = clock.monotonicMs() + YIELD_MS;
     entry.session = session;
     entry.linkedSinceMs ??= clock.monotonicMs();
     entry.lastLinkedMs = clock.nowMs();
@@ -275,7 +269,7 @@ export class Dialler {
     const { sure, untrusted, nextMs } = this.#due(nowMs);
     let dueMs = nextMs;
     for (const entry of this.#inOrder(sure)) {
-      // The dial of one lost validator postpones the others.
+      // In a large set, one dial postpones the others.
       const atMs = this.#dueAt(entry);
       if (atMs > nowMs) dueMs = Math.min(dueMs, atMs);
       // Without capacity, the dialler wakes again when a link or dial ends.
@@ -367,25 +361,20 @@ export class Dialler {
     if (isFromFile(entry)) this.#listedDials.add(id);
     const slotMs = this.#listedLinks === undefined ? Infinity : SLOT_MS;
     const nowMs = this.#options.clock.monotonicMs();
+    const intervalMs = this.#options.largeSetIntervalMs?.(id);
+    if (intervalMs !== undefined) this.#nextSetDialMs = nowMs + intervalMs;
     if (this.#takesTurns(entry)) this.#nextLostDialMs = nowMs + LOST_DIAL_MS;
     this.#slotsFor(entry).take(id, nowMs + slotMs);
     this.#options.dial(entry.address);
   }
 
   #dueAt(entry: AddressEntry): number {
-    const yieldsUntilMs = this.#yields(entry) ? this.#yieldUntilMs : 0;
     return Math.max(
       entry.nextDialMs,
-      yieldsUntilMs,
+      this.#sharesLargeSet(entry) ? this.#nextSetDialMs : 0,
       this.#takesTurns(entry) ? this.#nextLostDialMs : 0,
       this.#options.bannedUntil(entry.address.id) ?? 0,
     );
-  }
-
-  /** Only before a peer's first link, so each peer can delay the others once. */
-  #yields(entry: AddressEntry): boolean {
-    if (entry.lastLinkedMs > 0 || isConfigured(entry)) return false;
-    return this.#options.yieldsTo?.(entry.address.id) === true;
   }
 
   #mayDial(entry: AddressEntry): boolean {
@@ -409,9 +398,13 @@ export class Dialler {
   }
 
   /** Whether this unlinked peer shares LOST_DIAL_MS with others. It has a session if this process was linked to it. */
-  #takesTurns({ session, address }: AddressEntry): boolean {
-    const { sharesLargeSet, lacksQuorum } = this.#options;
-    return session !== undefined && sharesLargeSet?.(address.id) === true && !lacksQuorum();
+  #takesTurns(entry: AddressEntry): boolean {
+    if (entry.session === undefined) return false;
+    return this.#sharesLargeSet(entry) && !this.#options.lacksQuorum();
+  }
+
+  #sharesLargeSet({ address }: AddressEntry): boolean {
+    return this.#options.largeSetIntervalMs?.(address.id) !== undefined;
   }
 
   #missingPeers(): number {

@@ -279,19 +279,12 @@ function idOfKey(number: number): string {
   return nodeIdOf(new Uint8Array(32).fill(number));
 }
 
-it("lets exactly one of two validators of a large set dial first, and no other peer", () => {
+it("counts two peers as a large set only if both are among more than 31 validators", () => {
   const keys = Array.from({ length: 40 }, (_, i) => new Uint8Array(32).fill(i));
-  const ids = keys.map((key) => nodeIdOf(key));
   const peers = new ProtectedPeers([]);
-  const firstFor = (id: string) =>
-    ids.filter((other) => other !== id && peers.dialsFirst(id, other));
   peers.follow(keys);
-  expect(ids.flatMap(firstFor)).toHaveLength((40 * 39) / 2);
-  for (const id of ids) {
-    expect(firstFor(id).flatMap(firstFor)).not.toContain(id);
-    expect(firstFor(id).length).toBeGreaterThan(10);
-  }
-  expect(firstFor("0".repeat(40))).toEqual([]);
+  expect(peers.shareLargeSet(idOfKey(1), idOfKey(2))).toBe(true);
+  expect(peers.shareLargeSet(idOfKey(1), idOfKey(40))).toBe(false);
   peers.follow(keys.slice(0, 31));
-  expect(ids.flatMap(firstFor)).toEqual([]);
+  expect(peers.shareLargeSet(idOfKey(1), idOfKey(2))).toBe(false);
 });

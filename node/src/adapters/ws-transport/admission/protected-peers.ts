@@ -12,8 +12,6 @@ import type { IpGroups } from "../ip-groups.ts";
 /** A restarted pod gets a new address, and its old ones are soon reused. */
 const MAX_ADDRESSES = 2;
 
-const isOdd = (id: string): boolean => Number.parseInt(id.slice(-1), 16) % 2 === 1;
-
 export class ProtectedPeers {
   #configured: ReadonlySet<string>;
   #validators: ReadonlySet<string> = new Set();
@@ -69,11 +67,6 @@ export class ProtectedPeers {
   lacksQuorum(selfId: string, linked: readonly { readonly id: string }[]): boolean {
     const reached = linked.filter(({ id }) => this.#validators.has(id)).length + 1;
     return this.#validators.has(selfId) && reached < quorumPower(this.#validators.size);
-  }
-
-  /** Of two validators of a large set, exactly one dials first, and each does so for about half of the others. */
-  dialsFirst(id: string, otherId: string): boolean {
-    return this.shareLargeSet(id, otherId) && id < otherId === (isOdd(id) === isOdd(otherId));
   }
 
   shareLargeSet(id: string, otherId: string): boolean {
