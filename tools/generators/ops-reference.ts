@@ -15,7 +15,11 @@ import { schemaField } from "./json-schema.ts";
 import { anchorOf, code, type Entry, entryList, pageHead } from "./markdown.ts";
 
 const ENDPOINTS: readonly (readonly [string, string, string])[] = [
-  ["/livez", "200", "The event loop is running. Does not depend on the network."],
+  [
+    "/livez",
+    "200",
+    "The event loop is running. Does not depend on the network. On Kubernetes, a member is restarted after ten minutes without any response.",
+  ],
   ["/startupz", "200, 503", "Start-up is complete."],
   ["/readyz", "200, 503", "The node is serving and has caught up. Does not require a quorum."],
   ["/caught-up", "200, 503", "The node has all blocks that its peers have."],

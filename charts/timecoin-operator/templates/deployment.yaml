@@ -80,10 +80,11 @@ spec:
             periodSeconds: 1
             timeoutSeconds: 5
             failureThreshold: 600
+          # A late response counts, for the same reason.
           livenessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 10
-            timeoutSeconds: 5
+            timeoutSeconds: 100
             failureThreshold: 6
           readinessProbe:
             httpGet: {path: /readyz, port: http}

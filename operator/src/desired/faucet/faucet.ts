@@ -21,7 +21,7 @@ import {
 } from "../labels.ts";
 import { listenHostOf } from "../member/member-config.ts";
 import { CONFIG_FOLDER } from "../member/paths.ts";
-import { CONTAINER_SECURITY, podBasics } from "../member/pod-template.ts";
+import { CONTAINER_SECURITY, LIVENESS, podBasics } from "../member/pod-template.ts";
 import { faucetKeyName, faucetName, rpcServiceName } from "../names.ts";
 import { portsOf } from "../ports.ts";
 import { resourcesBeside } from "../resources-beside.ts";
@@ -157,8 +157,10 @@ function argsOf(context: BuildContext, { faucet, genesisHash }: FaucetInput): re
   ];
 }
 
+const HEALTH = { path: "/health", port: "http" };
+
 const probe = (periodSeconds: number, failureThreshold: number): JsonObject => ({
-  httpGet: { path: "/health", port: "http" },
+  httpGet: HEALTH,
   periodSeconds,
   timeoutSeconds: 10,
   failureThreshold,
@@ -188,7 +190,7 @@ function podSpec(context: BuildContext, input: FaucetInput): JsonObject {
         resources: resourcesBeside(network.spec, { requests: REQUESTS, memoryLimit: MEMORY_LIMIT }),
         securityContext: CONTAINER_SECURITY,
         startupProbe: probe(1, CONNECT_SECONDS + 60),
-        livenessProbe: probe(30, 3),
+        livenessProbe: { httpGet: HEALTH, ...LIVENESS },
         readinessProbe: probe(10, 3),
         volumeMounts: [{ name: "key", mountPath: CONFIG_FOLDER, readOnly: true }],
       },

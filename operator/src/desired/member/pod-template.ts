@@ -263,10 +263,10 @@ const MEMBER_MOUNTS = [
 ];
 
 /**
- * A member is killed after a minute without any response. A late response counts, because restarting a starved member
- * takes even more CPU from the others.
+ * A container is killed after ten minutes without any response. A response that is minutes late counts, because a
+ * restart takes even more CPU time from a busy machine. A port that refuses connections fails within a minute.
  */
-const LIVENESS = { periodSeconds: 30, timeoutSeconds: 30, failureThreshold: 2 };
+export const LIVENESS = { periodSeconds: 30, timeoutSeconds: 300, failureThreshold: 2 };
 
 const FAST_PROBES = {
   startup: { periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 1800 },

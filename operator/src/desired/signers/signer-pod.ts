@@ -21,7 +21,7 @@ import { listenHostOf } from "../member/member-config.ts";
 import { templateOf } from "../member/member-template.ts";
 import { CONFIG_FOLDER, DATA_FOLDER, KEY_PATH, NEXT_KEY_PATH } from "../member/paths.ts";
 import { NODE_CONTAINER } from "../member/pod-part-rules.ts";
-import { CONTAINER_SECURITY, podBasics } from "../member/pod-template.ts";
+import { CONTAINER_SECURITY, LIVENESS, podBasics } from "../member/pod-template.ts";
 import { type Restarts, restartAnnotations } from "../member/restarts.ts";
 import { schedulingOf } from "../member/scheduling.ts";
 import { keysName, type Member, signerName, withNextKey } from "../names.ts";
@@ -220,7 +220,7 @@ function container(
     securityContext: CONTAINER_SECURITY,
     terminationMessagePolicy: "FallbackToLogsOnError",
     startupProbe: probe("/healthz", 1, 600),
-    livenessProbe: probe("/healthz", 30, 3),
+    livenessProbe: { httpGet: { path: "/healthz", port: "probes" }, ...LIVENESS },
     // A drain may evict any pod that is not ready, so Vault counts only if the votes depend on it.
     readinessProbe: probe(isInSecret(input.identity) ? "/healthz" : "/readyz", 3, 3),
     volumeMounts: [

@@ -31,7 +31,7 @@ import { upgradeRefusal } from "../upgrade/tested-image.ts";
 
 /** For the runner to start, and to read the chain at the end. */
 const OVERHEAD_MS = 300_000;
-/** The liveness probe restarts a member that does not respond for a minute. */
+/** A node pauses itself for at most a minute, which must cover the step and its measurement. */
 const MAX_PAUSE_MS = 45_000;
 
 /** After the last step the members come back, their links are measured, alerts are awaited, and the load drains. */
@@ -116,7 +116,7 @@ export function whyPauseTooLong({ steps }: Pick<ExperimentSpec, "steps">): strin
       step.for > MAX_PAUSE_MS && step.faults.some(({ process }) => process?.action === "Pause"),
   );
   if (long === undefined) return undefined;
-  return `step ${long.name} pauses a pod for more than ${MAX_PAUSE_MS / 1_000} s, and its liveness probe would end it. Shorten the step`;
+  return `step ${long.name} pauses a pod for more than ${MAX_PAUSE_MS / 1_000} s. Shorten the step`;
 }
 
 export interface ExperimentDecision {

@@ -410,7 +410,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: e9fb1a8b3b709f1e0b5a108e5d2e377d89f0dd5b1dc89060f93229d4274fe853
+    timecoin.dev/intent: 4d5374bcc8d77b8c12210ce79cf34e55cc93504785184198fdda7134ca092b29
 spec:
   replicas: 1
   serviceName: shaped-p2p
@@ -471,7 +471,7 @@ spec:
             maxTxs: 50000
         timecoin.dev/settings: a8cde00de087e0c9
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 6a40025710ea7da68d8ad0ffdf0c2c4bd95e997c35f05876d3cdc83dc94a5f84
+        timecoin.dev/template: 2da744cef0abb456ff624b9ae432802f6084a621dcf0dff65166dcfa5d9b7d52
     spec:
       serviceAccountName: shaped-node
       automountServiceAccountToken: false
@@ -557,7 +557,7 @@ spec:
               path: /livez
               port: ops
             periodSeconds: 30
-            timeoutSeconds: 30
+            timeoutSeconds: 300
             failureThreshold: 2
           readinessProbe:
             httpGet:
@@ -703,7 +703,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: a5f1d8ae236835745b226c85c5db50774a2b221829b939989935a889dcc8c816
+    timecoin.dev/intent: 33a1ec49db0b599187238bfc778cd836f42989d053ce5842e2e0d0d2d957e524
 spec:
   replicas: 1
   serviceName: shaped-p2p
@@ -765,7 +765,7 @@ spec:
             maxTxs: 50000
         timecoin.dev/settings: b318a4ae59cf9bcf
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 2a06d34264812f0acada77c588d41f38a449260d896d2f2e23101b87f8dad122
+        timecoin.dev/template: 81a8277125f73df3eb64a0e038090a41493a5366b8f8d47abca44838f8acb473
     spec:
       serviceAccountName: archive
       automountServiceAccountToken: false
@@ -866,7 +866,7 @@ spec:
               path: /livez
               port: ops
             periodSeconds: 30
-            timeoutSeconds: 30
+            timeoutSeconds: 300
             failureThreshold: 2
           readinessProbe:
             httpGet:
