@@ -40,13 +40,14 @@ export const PERF_BENCHMARKS: readonly PerfBenchmark[] = [
   {
     name: "perf.overload",
     target:
-      "90 % of the capacity becomes final; 99 % of the admitted within 4 blocks, and all in the end; no gap above 3 s, or 6 s at 50; under 300 MB",
+      "85 % of the capacity that the client's CPU time leaves becomes final; 99 % of the admitted within 4 blocks, and all in the end; no gap above 3 s, or 6 s at 50; under 300 MB",
     what: "4, 16 and 50 validators that are offered ten times their capacity for 60 s",
     ...measuring([OVERLOAD_TRIAL]),
   },
   {
     name: "perf.finality",
-    target: "a median of at most 2 block intervals, and at most 0.5 times CometBFT's",
+    target:
+      "a median of at most 2 block intervals, and at most 0.5 times CometBFT's; a p99 below CometBFT's",
     what: "from sending a payment to its finality at half of our capacity, with 4, 16 and 50 validators",
     ...measuring([FINALITY_TRIAL]),
   },

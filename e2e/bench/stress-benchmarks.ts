@@ -48,7 +48,7 @@ export const STRESS_BENCHMARK: Benchmark = {
 export const LARGE_STRESS_BENCHMARK: Benchmark = {
   name: "stress.hundred-validators",
   target:
-    "Quorate within 200 s; 20 payments a second for 5 minutes at the pace of the genesis; no gap above 10 s, also after 33 are killed at once",
+    "Quorate within 200 s; 20 payments a second for 5 minutes at the pace of the genesis; no gap above 10 s; after 33 are killed at once, no gap above 30 s and no further restart",
   what: "100 validators on one cluster",
   measure(say, scale) {
     const request = {

@@ -4,7 +4,6 @@
 import { reasonOf } from "../../../tools/programs/coded-error.ts";
 import { type Contender, chainsFor, mostPaymentsPerSec } from "./chain.ts";
 import { fastestOf, nextWindow, pointsWith } from "./curve.ts";
-import { median } from "./median.ts";
 import { OfferedLoad } from "./offered-load.ts";
 import {
   type CountedPoint,
@@ -55,13 +54,19 @@ export interface CapacityRun {
   readonly seconds: number;
 }
 
+/** Our peak with the defaults. */
+export interface Capacity {
+  readonly txPerSec: number;
+  /** The cores that the client kept busy meanwhile. */
+  readonly clientCores: number;
+}
+
 export interface CapacitiesOptions {
   readonly ours: Contender;
   /** What earlier runs of the same build found. */
   readonly known: {
     points(contender: Contender): readonly Point[];
-    /** Our rates with the defaults. */
-    txPerSec(validators: number): readonly number[];
+    capacity(validators: number): Capacity | undefined;
   };
   readonly log: (line: string) => void;
 }
@@ -71,6 +76,8 @@ interface Network {
   measure(plan: Omit<LoadPlan, "rampSeconds">): Promise<Reading | Failure>;
   /** Payments so far. */
   sent: number;
+  /** During the last load. */
+  clientCores: number;
 }
 
 /** With coins to spare, no payment spends an output that its entry node has not yet seen. */
@@ -82,10 +89,19 @@ const textOf = (found: Reading | Failure): string =>
     ? `does not count: ${found.problem}`
     : `${found.txPerSec} a second, median ${found.medianMs} ms, p99 ${found.p99Ms} ms, ${found.cpuUs} µs of CPU`;
 
+/** The result returns the cores that this process has kept busy since the call. */
+function startCoreCount(): () => number {
+  const [startMs, before] = [performance.now(), process.cpuUsage()];
+  return () => {
+    const { user, system } = process.cpuUsage(before);
+    return (user + system) / 1_000 / (performance.now() - startMs);
+  };
+}
+
 export class Capacities {
   readonly #options: CapacitiesOptions;
   readonly #points = new Map<Contender, Point[]>();
-  readonly #ownRates = new Map<number, number>();
+  readonly #own = new Map<number, Capacity>();
 
   constructor(options: CapacitiesOptions) {
     this.#options = options;
@@ -129,31 +145,32 @@ export class Capacities {
   }
 
   /** Measures the fastest point of these settings on a new network. It throws if the rate does not count. */
-  async peak(run: CapacityRun, settings: readonly SettingName[]): Promise<CountedPoint> {
+  async peak(run: CapacityRun, settings: readonly SettingName[]): Promise<CountedPoint & Capacity> {
     const { contender, validators, seconds } = run;
     for (const setting of settings) await this.sweep(run, setting);
     const best = fastestOf(pointsWith(this.pointsOf(contender, validators), settings));
     if (best === undefined) throw new Error("no point of the sweep counts");
     const { setting, window } = best;
     const coins = peakCoinsFor(validators, window);
-    const found = await this.#onNewNetwork(run, { setting, coins }, (network) =>
-      network.measure({ window, seconds, windows: WINDOWS.peak }),
-    );
+    const found = await this.#onNewNetwork(run, { setting, coins }, async (network) => ({
+      ...(await network.measure({ window, seconds, windows: WINDOWS.peak })),
+      clientCores: network.clientCores,
+    }));
     this.#log(run, setting, window, found);
     if ("problem" in found) throw new Error(found.problem);
     return { ...best, ...found };
   }
 
-  /** Our peak with the defaults at this size. It is measured once if none is known. */
-  async ours(run: CapacityRun): Promise<number> {
+  /** It is measured once for each size, if none is known. */
+  async ours(run: CapacityRun): Promise<Capacity> {
     const { validators } = run;
     const { ours, known } = this.#options;
-    if (known.txPerSec(validators).length > 0) return median(known.txPerSec(validators));
-    const txPerSec =
-      this.#ownRates.get(validators) ??
-      (await this.peak({ ...run, contender: ours }, ["defaults"])).txPerSec;
-    this.#ownRates.set(validators, txPerSec);
-    return txPerSec;
+    const { txPerSec, clientCores } =
+      known.capacity(validators) ??
+      this.#own.get(validators) ??
+      (await this.peak({ ...run, contender: ours }, ["defaults"]));
+    this.#own.set(validators, { txPerSec, clientCores });
+    return { txPerSec, clientCores };
   }
 
   #allOf(contender: Contender): Point[] {
@@ -180,12 +197,14 @@ export class Capacities {
       const cpuMs = (): number => total(chain.nodes.map((node) => node.cpuMs())) / validators;
       const network: Network = {
         sent: 0,
+        clientCores: 0,
         async measure(wanted) {
           const plan = { ...wanted, rampSeconds: rampSecondsOf(validators) };
           const seconds = plan.rampSeconds + plan.seconds;
           const maxMs = 1_000 * (seconds + MAX_WAITS * longestWaitSecondsOf(validators));
           load.prepare(paymentsFor(plan, contender.mostTxPerSec(validators)));
           const startCpuMs = cpuMs();
+          const clientCores = startCoreCount();
           const outcome = await load.send({
             mode: "window",
             size: plan.window,
@@ -195,6 +214,7 @@ export class Capacities {
             resendsInDrain: true,
           });
           network.sent += outcome.sent.length;
+          network.clientCores = clientCores();
           return readingOf(outcome, plan, cpuMs() - startCpuMs);
         },
       };

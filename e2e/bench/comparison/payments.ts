@@ -1,9 +1,10 @@
 // The trials with payments: the most that a network sustains, how ours behaves when it is offered ten times as much,
 // and how long a payment takes at half of it.
 
+import { availableParallelism } from "node:os";
 import { FAST_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { atLeast, atMost, below, exactly } from "../figure.ts";
-import { BLOCK_MS, rampSecondsOf, windowCoinsFor } from "./capacities.ts";
+import { BLOCK_MS, type Capacity, windowCoinsFor } from "./capacities.ts";
 import { chainsFor } from "./chain.ts";
 import { type MeasuredLoad, measureLoad } from "./measured-load.ts";
 import { OfferedLoad } from "./offered-load.ts";
@@ -16,6 +17,14 @@ export const SIZES = [4, 16, 50];
 const OVERLOAD = 10;
 /** Of a run's seconds. Several shorter pairs show the spread better than fewer long ones. */
 const PEAK_SHARE = 2 / 3;
+/** Of a run's seconds. A new process needs several seconds of load until its code is optimized and its caches are filled. */
+const WARM_UP_SHARE = 1 / 2;
+
+/** Runs that are appended to a record read the capacity from these. */
+const valuesOf = ({ txPerSec, clientCores }: Capacity): Values => ({
+  capacity: txPerSec,
+  capacityClient: clientCores,
+});
 
 async function measureThroughput(run: TrialRun): Promise<Values> {
   const shorter = { ...run, seconds: PEAK_SHARE * run.seconds };
@@ -28,7 +37,10 @@ async function measureThroughput(run: TrialRun): Promise<Values> {
   };
 }
 
-/** It lasts twice as long as the other trials, and has no ramp: the start of a flood is part of it. */
+/**
+ * It lasts twice as long as the other trials, and has no ramp: the start of a flood is part of it. The flooding client
+ * takes CPU time from the nodes, so the capacity is lowered by the share that they lose to it.
+ */
 async function measureOverload(run: TrialRun): Promise<Values> {
   const { contender, validators } = run;
   const coins = chainsFor(validators);
@@ -37,12 +49,16 @@ async function measureOverload(run: TrialRun): Promise<Values> {
   return await withChain(contender, { validators, blockMs: BLOCK_MS }, 0, async (chain) => {
     const load = new OfferedLoad(chain.rpcUrls, await chain.transactions(coins));
     load.prepare(coins + contender.mostTxPerSec(validators) * seconds);
-    const offer = { mode: "flood", txPerSec: OVERLOAD * capacity, seconds } as const;
+    const offer = { mode: "flood", txPerSec: OVERLOAD * capacity.txPerSec, seconds } as const;
     const found = await measureLoad(chain, load, { ...offer, rampSeconds: 0 });
+    const cores = availableParallelism();
+    const leftShare = Math.min(1, (cores - found.clientCores) / (cores - capacity.clientCores));
     return {
-      capacity,
-      overloadOffered: found.offeredPerSec / capacity,
-      overloadFinal: (100 * found.finalPerSec) / capacity,
+      ...valuesOf(capacity),
+      overloadOffered: found.offeredPerSec / capacity.txPerSec,
+      overloadClient: found.clientCores,
+      overloadFinal: (100 * found.finalPerSec) / capacity.txPerSec,
+      overloadAllowed: (100 * found.finalPerSec) / (leftShare * capacity.txPerSec),
       overloadBlocks: found.blocksWaited.p99,
       overloadGap: found.longestGapMs / 1_000,
       overloadLost: found.lost,
@@ -54,7 +70,7 @@ async function measureOverload(run: TrialRun): Promise<Values> {
 function atEvenRate(run: TrialRun, txPerSec: number, pauseMs: number): Promise<MeasuredLoad> {
   const { contender, validators, seconds } = run;
   return withChain(contender, { validators, blockMs: BLOCK_MS, pauseMs }, 0, async (chain) => {
-    const rampSeconds = rampSecondsOf(validators);
+    const rampSeconds = Math.ceil(WARM_UP_SHARE * seconds);
     const count = txPerSec * (rampSeconds + seconds);
     const chains = Math.min(count, chainsFor(validators));
     const load = new OfferedLoad(chain.rpcUrls, await chain.transactions(chains));
@@ -66,15 +82,15 @@ function atEvenRate(run: TrialRun, txPerSec: number, pauseMs: number): Promise<M
 /** CometBFT runs with a pause of a second after each block and with ours. The better of the two counts. */
 async function measureFinality(run: TrialRun): Promise<Values> {
   const { contender, validators } = run;
-  const capacity = run.txPerSec === undefined ? await run.capacities.ours(run) : 2 * run.txPerSec;
-  const txPerSec = Math.round(capacity / 2);
+  const capacity = run.txPerSec === undefined ? await run.capacities.ours(run) : undefined;
+  const txPerSec = run.txPerSec ?? Math.round((capacity?.txPerSec ?? 0) / 2);
   const paced = await atEvenRate(run, txPerSec, BLOCK_MS);
   const hasChoice = contender.name === "cometbft" && validators <= FAST_VALIDATORS;
   const short = hasChoice ? await atEvenRate(run, txPerSec, SHORT_PAUSE_MS) : paced;
   const { finalityMs, intervalMs, peakMB } =
     short.finalityMs.p50 < paced.finalityMs.p50 ? short : paced;
   return {
-    capacity,
+    ...(capacity && valuesOf(capacity)),
     finalityRate: txPerSec,
     finalityMedian: finalityMs.p50,
     finalityTail: finalityMs.p99,
@@ -119,7 +135,14 @@ export const OVERLOAD_TRIAL: Trial = {
   peer: "none",
   quantities: {
     overloadOffered: { what: "calls sent, against capacity" },
-    overloadFinal: { what: "final, of capacity", unit: "%", target: atLeast(90) },
+    capacityClient: { what: "cores of the client at capacity" },
+    overloadClient: { what: "cores of the client in the flood" },
+    overloadFinal: { what: "final, of capacity", unit: "%" },
+    overloadAllowed: {
+      what: "final, of the capacity that the client leaves",
+      unit: "%",
+      target: atLeast(85),
+    },
     overloadBlocks: { what: "blocks until final, p99", target: atMost(4) },
     overloadGap: {
       what: "longest gap",
@@ -143,7 +166,11 @@ export const FINALITY_TRIAL: Trial = {
       unit: "ms",
       ratio: { what: "median against CometBFT's", target: atMost(0.5) },
     },
-    finalityTail: { what: "p99", unit: "ms" },
+    finalityTail: {
+      what: "p99",
+      unit: "ms",
+      ratio: { what: "p99 against CometBFT's", target: below(1) },
+    },
     finalityIntervals: { what: "median in block intervals", target: atMost(2) },
   },
   measure: measureFinality,

@@ -99,7 +99,12 @@ export class TrialRunner {
       known: {
         points: (contender) =>
           earlierPoints.filter(({ setting }) => SETTINGS[setting].program === contender.name),
-        txPerSec: (validators) => earlier[sampleKey("capacity", validators, "ours")] ?? [],
+        capacity(validators) {
+          const [txPerSec] = earlier[sampleKey("capacity", validators, "ours")] ?? [];
+          const [clientCores] = earlier[sampleKey("capacityClient", validators, "ours")] ?? [];
+          if (txPerSec === undefined || clientCores === undefined) return undefined;
+          return { txPerSec, clientCores };
+        },
       },
       log: (line) => this.#progress.log("bench", line),
     });

@@ -35,7 +35,6 @@ const CHAINS = 2_000;
 const POLL_MS = 1_000;
 /** A batch costs the API server no more than one call. */
 const IN_BATCH = 10;
-const GAP = atMost(MAX_GAP_SECONDS);
 const FIRST_ROUNDS = "heights decided in their first round";
 const RATE = "payments final each second";
 
@@ -109,7 +108,9 @@ async function measure(
     // From the last block above, so that no gap falls between the two measurements.
     const later = await blocksSince(trial, underLoad.at(-1)?.height ?? 0);
     const gapSeconds = blockFigures(later).longestMs / 1_000;
-    ofKill.push(timed("longest gap after the kills", gapSeconds, GAP, "s"));
+    ofKill.push(
+      timed("longest gap after the kills", gapSeconds, targetsOf(request).gapAfterKills, "s"),
+    );
     running.dispose();
     await sending;
     const gaps = longGaps([...underLoad, ...later.slice(1)], 1_000 * MAX_GAP_SECONDS);
@@ -172,9 +173,9 @@ async function blocksSince({ gateway }: Trial, from: number): Promise<readonly B
   return await gateway.blocksFrom<BlockFacts>(from);
 }
 
-async function restarts(network: NetworkHandle): Promise<Figure> {
+async function countRestarts(network: NetworkHandle): Promise<number> {
   const counts = Object.values(await network.lives()).map((life) => Number(life.split("/")[1]));
-  return figure("restarts under load", total(counts), exactly(0));
+  return total(counts);
 }
 
 async function loadFigures(
@@ -188,10 +189,10 @@ async function loadFigures(
   return [
     figure("validators", validators.length, exactly(request.validators)),
     timed("mean time between blocks", blocks.meanMs / 1_000, interval(minBlockMs), "s"),
-    timed("longest gap under load", blocks.longestMs / 1_000, GAP, "s"),
+    timed("longest gap under load", blocks.longestMs / 1_000, atMost(MAX_GAP_SECONDS), "s"),
     timed(FIRST_ROUNDS, 100 * blocks.inFirstRound, undefined, "%"),
     timed(RATE, blocks.txPerSec, atLeast(0.95 * request.txPerSec)),
-    await restarts(network),
+    figure("restarts under load", await countRestarts(network), exactly(0)),
     timed("mean memory of a pod", total(memory) / memory.length, undefined, "MiB"),
     timed("largest memory of a pod", Math.max(...memory), undefined, "MiB"),
   ];
@@ -206,6 +207,7 @@ async function killTolerated(trial: Trial): Promise<Figure[]> {
     ({ metadata }) => metadata.labels?.["timecoin.dev/role"] === "Validator",
   );
   const victims = validators.slice(0, tolerated);
+  const expectedRestarts = (await countRestarts(network)) + victims.length;
   const killedMs = performance.now();
   await killAllProcesses(network.kube, victims);
   // Read afterwards, because the victims still sign while their processes are searched for.
@@ -223,5 +225,6 @@ async function killTolerated(trial: Trial): Promise<Figure[]> {
   return [
     figure("validators killed at once", victims.length, exactly(tolerated)),
     timed("until all of them sign again", backMs / 1_000, recovery, "s"),
+    figure("further restarts", (await countRestarts(network)) - expectedRestarts, exactly(0)),
   ];
 }

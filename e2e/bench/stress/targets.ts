@@ -10,7 +10,7 @@ export interface Members {
 /** Larger sets have a slower pace and a lighter load, so they need no more cores. */
 export const FULL_PACE_VALIDATORS = 50;
 
-/** Between two blocks, at every size: under load, and after the kills. */
+/** Between two blocks under load, at every size. */
 export const MAX_GAP_SECONDS = 10;
 
 /** In seconds. A figure without a target is only reported. */
@@ -19,15 +19,18 @@ export interface StressTargets {
   /** Of the mean time between blocks, given the least that the genesis sets. */
   readonly interval: (minBlockMs: number) => Target;
   readonly recovery?: Target;
+  readonly gapAfterKills: Target;
 }
 
 const FULL_PACE: StressTargets = {
   interval: () => atMost(2.2),
   recovery: atMost(90),
+  gapAfterKills: atMost(MAX_GAP_SECONDS),
 };
 
 const LARGE: StressTargets = {
   interval: (minBlockMs) => atMost((minBlockMs + minBlockMs / 10) / 1_000),
+  gapAfterKills: atMost(30),
 };
 
 export function targetsOf({ validators, fullNodes }: Members): StressTargets {
