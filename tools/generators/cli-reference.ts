@@ -12,7 +12,7 @@ import { createPlugin } from "@timecoin/operator/plugin/program";
 import { EXIT_CODES } from "@timecoin/runtime/daemon/cli-exit-codes";
 import { DAEMON_EXITS } from "@timecoin/runtime/daemon/daemon-exit-codes";
 import { Command, type Option } from "commander";
-import { commandSections, leavesOf, optionEntry } from "./command-sections.ts";
+import { commandSections, leavesOf, type OptionGroups, optionEntry } from "./command-sections.ts";
 import { entryList, pageHead, table } from "./markdown.ts";
 
 const GENESIS = `## Typed values
@@ -84,6 +84,50 @@ const ADMIN_INTRO = `These call the [admin API](admin.md). \`list-banned\` also 
 const CONFIGURED = ["run", "init", "config"];
 const OWN_OPTIONS = ["--config", "--init", "--signed-up-to"];
 
+const OPTION_GROUPS: OptionGroups = {
+  "Transaction options": [
+    "--passphrase-file",
+    "--fee",
+    "--max-fee",
+    "--genesis",
+    "--trust-node",
+    "--signer-identity",
+    "--no-wait",
+    "--timeout",
+    "--preview",
+    "--dry-run",
+    "--sign-only",
+  ],
+  "Devnet options": [
+    "--base-port",
+    "--host",
+    "--set",
+    "--parameter",
+    "--state",
+    "--block-interval",
+    "--block-budget",
+    "--log-level",
+    "--cors-origin",
+  ],
+  "Bucket options": [
+    "--region",
+    "--address-style",
+    "--ca-file",
+    "--credentials-dir",
+    "--sts-endpoint",
+    "--role-arn",
+    "--web-identity-token-file",
+    "--proxy",
+    "--connect-timeout",
+    "--sse",
+    "--sse-kms-key-id",
+    "--json",
+    "--report-file",
+  ],
+  "Retention options": ["--keep", "--keep-for", "--discard-old-blocks", "--series"],
+  "Restore options": ["--id", "--until-height", "--to-time", "--last-hash", "--signer"],
+};
+
 /** The daemon's own commands; node/src/timed.ts adds the same. */
 function timedCommands(): readonly Command[] {
   const timed = new Command("timed");
@@ -113,7 +157,11 @@ export function cliReference(): string {
   const program = createProgram(NO_IO, "");
   const [cli, timed] = [leavesOf(program), timedCommands()];
   const { rpc = [], admin = [], other = [] } = Object.groupBy(cli, groupOf);
-  const { sectionOf, sharedOptions } = commandSections([...cli, ...timed], shownOptions);
+  const { sectionOf, sharedOptions } = commandSections(
+    [...cli, ...timed],
+    OPTION_GROUPS,
+    shownOptions,
+  );
   return [
     pageHead("time-cli and timed", "node/src/cli/program.ts", INTRO),
     "## Options of all time-cli commands\n",
@@ -142,7 +190,15 @@ export function pluginReference(): string {
   const ignore = (): void => undefined;
   const program = createPlugin({ ...createClusterAccess(ignore), out: ignore, err: ignore });
   const commands = leavesOf(program);
-  const { sectionOf, sharedOptions } = commandSections(commands);
+  const { sectionOf, sharedOptions } = commandSections(commands, {
+    "Options for keys in a bucket": [
+      "--identity",
+      "--genesis-hash",
+      "--credentials-dir",
+      "--node-id",
+      "--manifest",
+    ],
+  });
   return [
     pageHead(program.name(), "operator/src/plugin/program.ts", PLUGIN_INTRO),
     "## Options of all commands\n",

@@ -1,10 +1,14 @@
 // The sections of a page of commands. An option that several commands have is listed once, and they link to it.
+// A command that has all options of a group links to the group instead.
 
 import type { Command, Option } from "commander";
-import { anchorOf, code, type Entry, entryList, linkTo } from "./markdown.ts";
+import { anchorOf, code, countWords, type Entry, entryList, linkTo } from "./markdown.ts";
 
 /** With fewer commands, repeating an option costs the reader less than a link. */
 const MIN_COMMANDS = 3;
+
+/** An option with a description of this length is shared by two commands already. */
+const MIN_LONG_WORDS = 12;
 
 export const leavesOf = (command: Command): readonly Command[] =>
   command.commands.length === 0 ? [command] : command.commands.flatMap(leavesOf);
@@ -38,49 +42,96 @@ export interface CommandSections {
   readonly sharedOptions: string;
 }
 
-/** `optionsOf` selects the options that the page shows. */
-export function commandSections(
-  commands: readonly Command[],
-  optionsOf = (command: Command): readonly Option[] => command.options,
-): CommandSections {
+/** Optional options that commands take together, by the title of their section. */
+export type OptionGroups = Readonly<Record<string, readonly string[]>>;
+
+type OptionsOf = (command: Command) => readonly Option[];
+
+/** The entries of the options that are listed once, by `keyOf`. */
+function findShared(commands: readonly Command[], optionsOf: OptionsOf): Map<string, Entry> {
   const shared = new Map<string, Entry>();
   const uses = Map.groupBy(commands.flatMap(optionsOf), keyOf);
   for (const [key, [option, ...others]] of uses) {
-    if (option === undefined || others.length + 1 < MIN_COMMANDS) continue;
+    if (option === undefined) continue;
+    const minCommands = countWords(option.description) < MIN_LONG_WORDS ? MIN_COMMANDS : 2;
+    if (others.length + 1 < minCommands) continue;
     const entry = optionEntry("option", option);
     // The same option may have another meaning in another group of commands.
     const first = commands.find((command) => optionsOf(command).includes(option));
     const isTaken = [...shared.values()].some(({ anchor }) => anchor === entry.anchor);
     shared.set(key, isTaken && first ? optionEntry(`option ${pathOf(first)}`, option) : entry);
   }
+  return shared;
+}
 
-  function links(label: string, options: readonly Option[]): string {
-    const all = options.flatMap((option) => {
+interface Group {
+  readonly title: string;
+  readonly keys: readonly string[];
+}
+
+/** A flag may have several meanings. A group has those of the first command that takes all of its flags. */
+function resolveGroups(groups: OptionGroups, candidates: readonly (readonly Option[])[]): Group[] {
+  return Object.entries(groups).map(([title, flags]) => {
+    const options = candidates
+      .map((all) => all.filter(({ long = "" }) => flags.includes(long)))
+      .find((found) => found.length === flags.length);
+    if (options === undefined) throw new Error(`no commands share all of the ${title}`);
+    return { title, keys: options.map(keyOf) };
+  });
+}
+
+const linkList = (label: string, links: readonly string[]): string =>
+  links.length === 0 ? "" : `${label}: ${links.join(", ")}.\n`;
+
+/** `optionsOf` selects the options that the page shows. */
+export function commandSections(
+  commands: readonly Command[],
+  optionGroups: OptionGroups = {},
+  optionsOf: OptionsOf = (command) => command.options,
+): CommandSections {
+  const shared = findShared(commands, optionsOf);
+  const sharedOf = (command: Command, isRequired: boolean): Option[] =>
+    optionsOf(command).filter((one) => one.mandatory === isRequired && shared.has(keyOf(one)));
+  const groups = resolveGroups(
+    optionGroups,
+    commands.map((command) => sharedOf(command, false)),
+  );
+
+  function linksTo(options: readonly Option[]): string[] {
+    const taken = groups.filter(({ keys }) =>
+      keys.every((key) => options.some((option) => keyOf(option) === key)),
+    );
+    const singles = options.flatMap((option) => {
       const entry = shared.get(keyOf(option));
-      return entry === undefined ? [] : [linkTo({ ...entry, name: option.long ?? option.flags })];
+      if (entry === undefined || taken.some(({ keys }) => keys.includes(keyOf(option)))) return [];
+      return [linkTo({ ...entry, name: option.long ?? option.flags })];
     });
-    return all.length === 0 ? "" : `${label}: ${all.join(", ")}.\n`;
+    return [...taken.map(({ title }) => `[${title}](#${anchorOf(title)})`), ...singles];
   }
 
   function sectionOf(command: Command): string {
-    const options = optionsOf(command);
     const alias = command.alias() === undefined ? "" : ` Also ${code(command.alias())}.`;
-    const own = options.filter((option) => !shared.has(keyOf(option)));
-    const { required = [], optional = [] } = Object.groupBy(options, ({ mandatory }) =>
-      mandatory ? "required" : "optional",
-    );
+    const own = optionsOf(command).filter((option) => !shared.has(keyOf(option)));
     const parts = [
       `### ${code(usageOf(command))}\n\n${command.description()}.${alias}\n`,
-      links("**Required**", required),
+      linkList("**Required**", linksTo(sharedOf(command, true))),
       entryList(own.map((option) => optionEntry(pathOf(command), option))),
-      links("Shared options", optional),
+      linkList("Shared", linksTo(sharedOf(command, false))),
     ];
     return parts.filter((part) => part !== "").join("\n");
   }
 
-  const intro = "Each command links to those that it takes.";
-  return {
-    sectionOf,
-    sharedOptions: `## Shared options\n\n${intro}\n\n${entryList([...shared.values()])}`,
-  };
+  return { sectionOf, sharedOptions: sharedSection(shared, groups) };
+}
+
+function sharedSection(shared: ReadonlyMap<string, Entry>, groups: readonly Group[]): string {
+  const list = (keys: readonly string[]) => entryList(keys.flatMap((key) => shared.get(key) ?? []));
+  const singles = [...shared.keys()].filter(
+    (key) => !groups.some(({ keys }) => keys.includes(key)),
+  );
+  return [
+    "## Shared options\n\nEach command links to those that it takes.\n",
+    list(singles),
+    ...groups.map(({ title, keys }) => `### ${title}\n\n${list(keys)}`),
+  ].join("\n");
 }

@@ -16,9 +16,7 @@ Degradation is reported once it has lasted 30 to 60 seconds, so that a slow mach
 
 ## A stale status
 
-\`status.observedAt\` is updated at least once a minute. An older value means that no operator is managing the network, and that the rest of the status is stale.
-
-The SEEN column of \`kubectl get tcn\` is the age of \`status.observedAt\`. Trust the other columns only while it is under 150 s. The same applies to \`kubectl get tcnode\` and \`kubectl wait\`. \`kubectl timecoin status\` warns of a stale status. A network whose class no operator has ever served has no conditions, so READY and SEEN are empty.
+The SEEN column of \`kubectl get tcn\` is the age of \`status.observedAt\`, which the operator updates at least once a minute. An old value means that no operator is managing the network. Trust the other columns only while it is under 150 s. The same applies to \`kubectl get tcnode\` and \`kubectl wait\`. \`kubectl timecoin status\` warns of a stale status. A network whose class no operator has ever served has no conditions, so READY and SEEN are empty.
 
 ## The columns DOING and DETAIL
 
@@ -35,7 +33,8 @@ function nextSteps(): string {
   const entries = Object.entries(NEXT_STEPS).map(([action, { meaning, guide }]) => ({
     anchor: anchorOf("next", action),
     name: action,
-    lines: [`${meaning} See [the guide](../${guide}).`],
+    facts: [`[guide](../${guide})`],
+    lines: [meaning],
   }));
   return `## Next steps
 

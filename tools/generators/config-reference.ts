@@ -80,11 +80,17 @@ ${table(["refused key", "because it"], refused)}
 `;
 }
 
+/** The introduction says this once. */
+const RELATIVE_PATH = " A relative path is resolved against the configuration file.";
+
 const entryOf = (leaf: ConfigLeaf): Entry => ({
   anchor: anchorOf(leaf.path),
   name: leaf.path,
   facts: [leaf.kind, leaf.bounds, fallbackOf(leaf)],
-  lines: [sentence(leaf.description), `${code(leaf.variable)}, ${code(leaf.flag)}`],
+  lines: [
+    sentence(leaf.description).replace(RELATIVE_PATH, ""),
+    `${code(leaf.variable)}, ${code(leaf.flag)}`,
+  ],
 });
 
 function keySections(): string[] {

@@ -24,6 +24,8 @@ export interface Entry {
   readonly facts?: readonly string[];
   /** The meaning, and any further lines below it. Empty ones are left out. */
   readonly lines: readonly string[];
+  /** A last line. Unlike `lines`, which come from a program, it is Markdown. */
+  readonly note?: string;
 }
 
 /** Such as "tcn-spec-fullnodes-name" for "tcn" and "spec.fullNodes[].name". */
@@ -32,6 +34,10 @@ export const anchorOf = (...names: readonly string[]): string =>
 
 export const linkTo = ({ name, anchor }: Pick<Entry, "name" | "anchor">): string =>
   `[${code(name)}](#${anchor})`;
+
+export const anchorTag = (anchor: string): string => `<a id="${anchor}"></a>`;
+
+export const countWords = (text: string): number => text.match(/\S+/g)?.length ?? 0;
 
 /** Ends a text with a full stop. */
 export const sentence = (text: string): string => (/^$|[.?]$/.test(text) ? text : `${text}.`);
@@ -48,10 +54,10 @@ const fromProgram = (text: string): string =>
 
 /** A list that is readable at any width, unlike a table. site/entries.ts recognizes its items. */
 export function entryList(entries: readonly Entry[]): string {
-  const items = entries.map(({ anchor, name, facts = [], lines }) => {
+  const items = entries.map(({ anchor, name, facts = [], lines, note = "" }) => {
     const beside = facts.filter((fact) => fact !== "").join("; ");
-    const head = `<a id="${anchor}"></a>**${code(name)}**${beside === "" ? "" : ` (${beside})`}`;
-    const below = lines.filter((line) => line !== "").map(fromProgram);
+    const head = `${anchorTag(anchor)}**${code(name)}**${beside === "" ? "" : ` (${beside})`}`;
+    const below = [...lines.map(fromProgram), note].filter((line) => line !== "");
     return `- ${[head, ...below].join(" <br>")}\n`;
   });
   return items.join("");

@@ -12,7 +12,7 @@ import {
 } from "../../operator/src/monitoring/metric-table.ts";
 import { fieldEntries } from "./field-entries.ts";
 import { schemaField } from "./json-schema.ts";
-import { anchorOf, code, type Entry, entryList, pageHead } from "./markdown.ts";
+import { anchorOf, code, type Entry, entryList, linkTo, pageHead } from "./markdown.ts";
 
 const ENDPOINTS: readonly (readonly [string, string, string])[] = [
   ["/livez", "200", "The event loop is running. Does not depend on the network."],
@@ -67,22 +67,47 @@ export function statusReference(): string {
   ].join("\n");
 }
 
-const entryOf = (name: string, row: OperatorMetricRow, buckets?: readonly number[]): Entry => ({
-  anchor: anchorOf(name),
-  name,
-  facts: [row.type, row.labels.length === 0 ? "" : `by ${row.labels.map(code).join(", ")}`],
-  lines: [row.help, buckets === undefined ? "" : `Buckets: ${buckets.join(", ")}.`],
-});
+interface Metric {
+  readonly name: string;
+  readonly row: OperatorMetricRow;
+  readonly buckets: readonly number[] | undefined;
+}
+
+/** The first histogram with a list of buckets shows them, and the others link to it. */
+function bucketsOf(metric: Metric, all: readonly Metric[]): string {
+  const text = metric.buckets?.join(", ");
+  if (text === undefined) return "";
+  const { name } = all.find(({ buckets }) => buckets?.join(", ") === text) ?? metric;
+  if (name === metric.name) return `Buckets: ${text}.`;
+  return `Buckets as in ${linkTo({ name, anchor: anchorOf(name) })}.`;
+}
+
+function entryOf(metric: Metric, all: readonly Metric[]): Entry {
+  const { name, row } = metric;
+  return {
+    anchor: anchorOf(name),
+    name,
+    facts: [row.type, row.labels.length === 0 ? "" : `by ${row.labels.map(code).join(", ")}`],
+    lines: [row.help, bucketsOf(metric, all)],
+  };
+}
+
+const metricList = (metrics: readonly Metric[]): string =>
+  entryList(metrics.map((metric) => entryOf(metric, metrics)));
 
 function nodeMetrics(): string {
-  const entries = METRIC_ROWS.map((row) => entryOf(METRIC_PREFIX + row.name, row, row.buckets));
+  const metrics = METRIC_ROWS.map((row) => ({
+    name: METRIC_PREFIX + row.name,
+    row,
+    buckets: row.buckets,
+  }));
   const intro =
     "`GET /metrics` on the operations port (24003, testnets 24103) returns these metrics and " +
     "`event_loop_utilization`. A metric has at most " +
     `${MAX_SERIES} combinations of label values; further ones are counted under "other".\n\n` +
     "Counters start at 0, with two exceptions: a reason of `timecoin_p2p_penalties_total`, and an error code of " +
     "`timecoin_rpc_requests_total`, appears with its first event.";
-  return `## Node\n\n${intro}\n\n${entryList(entries)}`;
+  return `## Node\n\n${intro}\n\n${metricList(metrics)}`;
 }
 
 function operatorMetrics(): string {
@@ -91,14 +116,16 @@ function operatorMetrics(): string {
     ...PLAN_METRICS,
     ...PROCESS_METRICS,
   };
-  const entries = Object.entries(all).map(([name, row]) =>
-    entryOf(OPERATOR_PREFIX + name, row, row.type === "histogram" ? DURATION_BUCKETS : undefined),
-  );
+  const metrics = Object.entries(all).map(([name, row]) => ({
+    name: OPERATOR_PREFIX + name,
+    row,
+    buckets: row.type === "histogram" ? DURATION_BUCKETS : undefined,
+  }));
   const intro =
     "`GET /metrics` on port 8080. Only the leader exports the series of networks, members, experiments and tasks, and " +
     "each ends with its object. [Conditions](conditions.md) lists the types and reasons. Scrape with `honor_labels`, " +
     "so that `namespace` stays that of the network. The label `network` is `NAMESPACE/NAME`.";
-  return `## Operator\n\n${intro}\n\n${entryList(entries)}`;
+  return `## Operator\n\n${intro}\n\n${metricList(metrics)}`;
 }
 
 export function metricsReference(): string {

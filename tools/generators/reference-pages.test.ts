@@ -36,7 +36,8 @@ describe.each([
         .replaceAll(/[^\w -]/g, "")
         .replaceAll(" ", "-"),
     );
-    const anchors = [...entries.map(([, anchor]) => anchor), ...new Set(headings)];
+    const named = [...page.matchAll(/<a id="(.+?)">/g)].map(([, anchor]) => anchor);
+    const anchors = [...named, ...new Set(headings)];
     expect(entries.length).toBeGreaterThan(50);
     expect(anchors.filter((anchor, i) => anchors.indexOf(anchor) !== i)).toEqual([]);
   });
@@ -54,8 +55,11 @@ describe("fields", () => {
   function listed(schema: z.ZodType): string[] {
     const fields = schemaField("", schema, "output").subfields;
     const [entries = []] = fieldEntries([{ owner: "", anchorPrefix: "x", fields }]);
-    return entries.map(({ name, lines }) => `${name} ${lines.join("")}`.trim());
+    return entries.map(({ name, lines, note = "" }) => `${name} ${lines.join("")}${note}`.trim());
   }
+
+  const named = (parent: string, ...names: string[]): string =>
+    names.map((name) => `<a id="x-${parent}-${name}"></a>\`${name}\``).join(", ");
 
   it("are listed once if several objects share them, and the rest stays", () => {
     const schema = z.object({
@@ -66,7 +70,7 @@ describe("fields", () => {
     });
     expect(listed(schema)).toEqual([
       "deep",
-      "deep.same It has `a`, `b`, `c`, `d` as in [`first`](#x-first).",
+      `deep.same It has ${named("deep-same", "a", "b", "c", "d")} as in [\`first\`](#x-first).`,
       "first",
       "first.a",
       "first.b",
@@ -74,9 +78,26 @@ describe("fields", () => {
       "first.d",
       "first.e",
       "copy It has the same fields as [`first`](#x-first).",
-      "other It has `a`, `b`, `c`, `d` as in [`first`](#x-first), and those below.",
+      `other It has ${named("other", "a", "b", "c", "d")} as in [\`first\`](#x-first), and those below.`,
       "other[].e",
     ]);
+  });
+
+  it("of a small object are named with their anchors, if another object has explained them", () => {
+    const meaning = "Five words in one meaning.";
+    const pair = z.object({ a: z.int().describe(meaning), b: z.int().describe(meaning) });
+    expect(listed(z.object({ first: pair, copy: pair }))).toEqual([
+      "first",
+      `first.a ${meaning}`,
+      `first.b ${meaning}`,
+      `copy It has ${named("copy", "a", "b")} as in [\`first\`](#x-first).`,
+    ]);
+  });
+
+  it("link to the first field with the same long meaning", () => {
+    const meaning = "A long meaning. ".repeat(10).trim();
+    const long = z.int().describe(meaning);
+    expect(listed(z.object({ a: long, b: long }))).toEqual([`a ${meaning}`, "b See [`a`](#x-a)."]);
   });
 
   it("come from every alternative of a union", () => {
@@ -92,8 +113,20 @@ it("lists an option of three commands once, unless its meaning differs", () => {
   const [shares, differs] = [commands[0] as Command, new Command("d").option("--wait", "own")];
   const { sectionOf, sharedOptions } = commandSections([...commands, differs]);
   expect(sharedOptions).toContain('<a id="option-wait"></a>**`--wait`** <br>shared');
-  expect(sectionOf(shares)).toContain("Shared options: [`--wait`](#option-wait).");
+  expect(sectionOf(shares)).toContain("Shared: [`--wait`](#option-wait).");
   expect(sectionOf(differs)).toContain('<a id="d-wait"></a>**`--wait`** <br>own');
+});
+
+it("links a group of options only from a command that takes all of them", () => {
+  const make = (name: string) => new Command(name).option("--host", "where");
+  const whole = ["a", "b", "c"].map((name) => make(name).option("--port", "which"));
+  const partial = make("d");
+  const groups = { "Address options": ["--host", "--port"] };
+  const { sectionOf, sharedOptions } = commandSections([...whole, partial], groups);
+  expect(sharedOptions).toContain('### Address options\n\n- <a id="option-host">');
+  expect(sectionOf(whole[0] as Command)).toContain("Shared: [Address options](#address-options).");
+  expect(sectionOf(partial)).toContain("Shared: [`--host`](#option-host).");
+  expect(() => commandSections([partial], groups)).toThrow("Address options");
 });
 
 it("links the pages that a program's text names, and keeps its placeholders visible", () => {

@@ -5,11 +5,11 @@ import { PAUSE_LIMITS } from "@timecoin/node/adapters/http/paused-connections";
 import { numberTable } from "@timecoin/node/rpc/error-numbers";
 import type { RpcMethod } from "@timecoin/node/rpc/method";
 import { RPC_METHODS } from "@timecoin/node/rpc/method-table";
-import { EARLY_RETRY_MS, SLOT_CHARACTERS } from "@timecoin/node/rpc/payment-queue";
+import { SLOT_CHARACTERS } from "@timecoin/node/rpc/payment-queue";
 import { MAX_BODY_VALUES } from "@timecoin/node/rpc/raw-ids";
 import { LEAST_WAITING } from "@timecoin/node/rpc/request-limits";
 import { RESPONSE_LIMITS } from "@timecoin/node/rpc/response-buffer";
-import { fieldEntries } from "./field-entries.ts";
+import { type FieldTree, fieldEntries } from "./field-entries.ts";
 import { schemaField } from "./json-schema.ts";
 import { anchorOf, code, type Entry, entryList, pageHead, table } from "./markdown.ts";
 import { TRANSACTION_FORMAT } from "./transaction-format.ts";
@@ -58,52 +58,50 @@ Limits that name a key can be [configured](config.md). The others are fixed. [RP
 | --- | --- |
 | body, requests in a batch | \`rpc.maxBodyBytes\`, \`rpc.maxBatch\`. One call behind \`getblockchaininfo\` is always accepted |
 | values in a body, including nested ones | ${MAX_BODY_VALUES} |
-| pipelined requests on one connection | one is handled per turn of the event loop |
 | requests in progress, in total and per client | \`rpc.maxConnections\`, \`rpc.maxPerAddress\`, else 429. Health checks do not count, nor do waiting calls toward a client's share |
 | connections that stay open between requests | the same two keys; a trusted proxy has only the total. A further connection serves one request |
-| all sockets | \`rpc.maxConnections\` plus ${HTTP_LIMITS.spareConnections}. Then a new one replaces one of the client that has the most without a running call. That gets 429 if it has no response yet |
-| all bodies on their way | 64 MiB. Then the oldest one of the client with the most bytes gets 429 |
+| all sockets | \`rpc.maxConnections\` plus ${HTTP_LIMITS.spareConnections}. Beyond that, the client with the most sockets that run no call loses one |
+| all bodies that are being received | 64 MiB. Beyond that, the client with the most bytes gets 429 |
 | headers | ${maxHeaders}, ${maxHeaderBytes / 1024} KiB in all |
-| time to receive the headers, and the body | ${HTTP_LIMITS.headersTimeoutMs / SECOND_MS} s, ${HTTP_LIMITS.requestTimeoutMs / SECOND_MS} s. Time in which the node does not run is not counted |
-| an idle connection stays open | \`rpc.idleTimeoutMs\`; ${HTTP_LIMITS.idleTimeoutMs / SECOND_MS} s on the operations and admin ports. A shutdown closes it at once |
+| time to receive the headers, and the body | ${HTTP_LIMITS.headersTimeoutMs / SECOND_MS} s, ${HTTP_LIMITS.requestTimeoutMs / SECOND_MS} s |
+| an idle connection stays open | \`rpc.idleTimeoutMs\`; ${HTTP_LIMITS.idleTimeoutMs / SECOND_MS} s on the operations and admin ports |
 | a client that does not read its response | ${HTTP_LIMITS.responseTimeoutMs / SECOND_MS} s |
 | size of a response, or of a batch's responses | ${RESPONSE_LIMITS.maxResponseBytes / MIB} MiB, else \`RPC_ANSWER_TOO_LARGE\` |
 | unread responses | ${RESPONSE_LIMITS.maxPendingBytes / MIB} MiB, and for one client as much as is free, else \`RPC_BUSY\` |
 | calls that wait for a transaction, in total and per client | half of \`rpc.maxConnections\` but at least ${LEAST_WAITING}, \`rpc.maxPerAddress\`, else \`RPC_BUSY\` |
-| time that a request's payments wait for the admission window | \`rpc.admissionWaitMs\`, then \`RPC_BUSY\`. Twice that, but at most ${EARLY_RETRY_MS / SECOND_MS} s more, if it comes before the \`retryAfterMs\` of its connection's last refusal |
+| time that a request's payments wait for the admission window | [\`rpc.admissionWaitMs\`](config.md#rpc-admissionwaitms), then \`RPC_BUSY\` |
 | requests that wait for the window, in total and per client | a quarter of \`rpc.maxConnections\`, half of \`rpc.maxPerAddress\`, else \`RPC_BUSY\`. Each started ${SLOT_CHARACTERS / 1024} KiB of a body counts as one |
-| a connection whose payments were refused without a wait is not read for | ${PAUSE_LIMITS.requestMs} ms plus ${PAUSE_LIMITS.callMs} ms a payment, after the pauses of other connections; at most ${PAUSE_LIMITS.maxMs / SECOND_MS} s, and always that long if the queue was full. Behind a trusted proxy, and for a connection's first request, the response is delayed instead, as is every refusal of a client beyond its share |
+| the pause of a connection whose payments were refused without a wait | at most ${PAUSE_LIMITS.maxMs / SECOND_MS} s, in which the node reads no request from it, or delays the response |
 
 Calls run one at a time, also within a batch, and clients take turns. Each call is followed by a pause of the same length, so RPC uses at most about half of the processor. The operations and admin listeners each keep ${maxConnections} connections open, and ${maxPerAddress} per address.
 `;
 
-function parameterList(anchorPrefix: string, params: RpcMethod["params"]): string {
-  const fields = schemaField("params", params, "input").subfields;
-  return entryList(fieldEntries([{ owner: "", anchorPrefix, fields }]).flat());
+/** The parameters, the result and the original node's parameters, in the order of the page. */
+function treesOf({ name, params, result, originalForm }: RpcMethod): FieldTree[] {
+  const parameters = (schema?: RpcMethod["params"]) =>
+    schema === undefined ? [] : schemaField("params", schema, "input").subfields;
+  const owner = code(name);
+  return [
+    { owner, anchorPrefix: `${name} params`, fields: parameters(params) },
+    { owner, anchorPrefix: name, fields: [schemaField("result", result, "output")] },
+    { owner, anchorPrefix: `${name} original`, fields: parameters(originalForm?.params) },
+  ];
 }
 
-function originalFormOf({ name, originalForm }: RpcMethod): string {
+function originalFormOf({ name, originalForm }: RpcMethod, entries: readonly Entry[]): string {
   if (originalForm === undefined) return "";
   const { params, summary } = originalForm;
   const usage = code(`${name} (${Object.keys(params.shape).join(", ")})`);
-  return `\n**The original node's form**, ${usage}. ${summary}\n\n${parameterList(`${name} original`, params)}`;
-}
-
-function methodSection(method: RpcMethod, result: readonly Entry[]): string {
-  const { name, summary, params } = method;
-  const heading = `## ${name} (${Object.keys(params.shape).join(", ")})`;
-  return `${heading}\n\n${summary}\n\n${parameterList(`${name} params`, params)}${entryList(result)}${originalFormOf(method)}`;
+  return `\n**The original node's form**, ${usage}. ${summary}\n\n${entryList(entries)}`;
 }
 
 function methodSections(): string[] {
-  const results = fieldEntries(
-    RPC_METHODS.map(({ name, result }) => ({
-      owner: code(name),
-      anchorPrefix: name,
-      fields: [schemaField("result", result, "output")],
-    })),
-  );
-  return RPC_METHODS.map((method, i) => methodSection(method, results[i] ?? []));
+  const lists = fieldEntries(RPC_METHODS.flatMap(treesOf));
+  return RPC_METHODS.map((method, i) => {
+    const [params = [], result = [], original = []] = lists.slice(3 * i);
+    const heading = `## ${method.name} (${Object.keys(method.params.shape).join(", ")})`;
+    return `${heading}\n\n${method.summary}\n\n${entryList([...params, ...result])}${originalFormOf(method, original)}`;
+  });
 }
 
 export function rpcReference(): string {
