@@ -158,9 +158,9 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
       ? {}
       : { [NEXT_KEY_LABEL]: nextKeyHash }),
   };
-  const spec = podSpec(context, input, trustFlags(trust));
-  const later = podSpec(context, input, []);
-  const templateHash = intentHash({ labels, annotations, spec: later });
+  const spec = podSpec(context, input, { flags: trustFlags(trust), liveness: LIVENESS });
+  const hashed = podSpec(context, input, { flags: [], liveness: HASHED_LIVENESS });
+  const templateHash = intentHash({ labels, annotations, spec: hashed });
   const withHash = { ...annotations, [TEMPLATE_ANNOTATION]: templateHash };
   const keyReference = input.signer?.[REFERENCE_ANNOTATION];
   const metadata = { labels, annotations: withHash };
@@ -209,7 +209,13 @@ const NEXT_REFERENCE_SOURCE = annotationSource(NEXT_KEY_PATH, NEXT_REFERENCE_ANN
 /** The file is empty until the operator annotates the pod, and changes without a restart. */
 const ARCHIVED_SOURCE = annotationSource(ARCHIVED_HEIGHT_FILE, ARCHIVED_HEIGHT_ANNOTATION);
 
-function podSpec(context: BuildContext, input: PodInput, flags: readonly string[]): JsonObject {
+/** The settings whose change replaces no pod. */
+interface Unhashed {
+  readonly flags: readonly string[];
+  readonly liveness: JsonObject;
+}
+
+function podSpec(context: BuildContext, input: PodInput, unhashed: Unhashed): JsonObject {
   const { member } = input;
   const { network } = context;
   const template = templateOf(network.spec, member);
@@ -219,7 +225,7 @@ function podSpec(context: BuildContext, input: PodInput, flags: readonly string[
     ...schedulingOf(network.name, member, template),
     ...withParts(
       {
-        container: container(context, input, flags),
+        container: container(context, input, unhashed),
         volumes: memberVolumes(network, member, input.signer !== undefined),
       },
       podPartsOf(network.spec, member).parts,
@@ -230,7 +236,7 @@ function podSpec(context: BuildContext, input: PodInput, flags: readonly string[
 function container(
   { network }: BuildContext,
   input: PodInput,
-  flags: readonly string[],
+  { flags, liveness }: Unhashed,
 ): NodeContainer {
   const { member, genesis } = input;
   const pace = genesis.validators.length > FAST_VALIDATORS ? SLOW_PROBES : FAST_PROBES;
@@ -251,7 +257,7 @@ function container(
     resources: { requests, limits },
     securityContext: CONTAINER_SECURITY,
     startupProbe: probe("/startupz", pace.startup),
-    livenessProbe: probe("/livez", LIVENESS),
+    livenessProbe: probe("/livez", liveness),
     readinessProbe: probe("/readyz", pace.readiness),
     volumeMounts: MEMBER_MOUNTS,
   };
@@ -267,6 +273,9 @@ const MEMBER_MOUNTS = [
  * restart takes even more CPU time from a busy machine. A port that refuses connections fails within a minute.
  */
 export const LIVENESS = { periodSeconds: 30, timeoutSeconds: 300, failureThreshold: 2 };
+
+/** The hashes of running pods cover these values, and an upgrade of the operator must replace no pod. */
+const HASHED_LIVENESS = { periodSeconds: 30, timeoutSeconds: 30, failureThreshold: 2 };
 
 const FAST_PROBES = {
   startup: { periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 1800 },

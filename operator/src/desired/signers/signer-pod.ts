@@ -76,11 +76,11 @@ export function signerTemplate(context: BuildContext, input: SignerInput) {
     [SIGNER_ID_ANNOTATION]: ids.signer,
   };
   const files = filesToMount(context, input);
-  const spec = {
+  const specWith = (liveness: JsonObject) => ({
     ...podBasics(context),
     serviceAccountName: signerName(network.name, member.name),
     ...placement(context, member),
-    containers: [container(context, input, files)],
+    containers: [{ ...container(context, input, files), livenessProbe: liveness }],
     volumes: [
       {
         name: "etc",
@@ -91,8 +91,9 @@ export function signerTemplate(context: BuildContext, input: SignerInput) {
         persistentVolumeClaim: { claimName: signerName(network.name, member.name) },
       },
     ],
-  };
-  const templateHash = intentHash({ labels, annotations, spec });
+  });
+  const spec = specWith({ ...HASHED_LIVENESS, ...LIVENESS });
+  const templateHash = intentHash({ labels, annotations, spec: specWith(HASHED_LIVENESS) });
   const metadata = { labels, annotations: { ...annotations, [TEMPLATE_ANNOTATION]: templateHash } };
   return { template: { metadata, spec }, templateHash };
 }
@@ -199,6 +200,9 @@ const probe = (path: string, periodSeconds: number, failureThreshold: number): J
   failureThreshold,
 });
 
+/** The hashes of running pods cover this probe, and an upgrade of the operator must replace no pod. */
+const HASHED_LIVENESS = probe("/healthz", 30, 3);
+
 function container(
   context: BuildContext,
   input: SignerInput,
@@ -220,7 +224,6 @@ function container(
     securityContext: CONTAINER_SECURITY,
     terminationMessagePolicy: "FallbackToLogsOnError",
     startupProbe: probe("/healthz", 1, 600),
-    livenessProbe: { httpGet: { path: "/healthz", port: "probes" }, ...LIVENESS },
     // A drain may evict any pod that is not ready, so Vault counts only if the votes depend on it.
     readinessProbe: probe(isInSecret(input.identity) ? "/healthz" : "/readyz", 3, 3),
     volumeMounts: [
