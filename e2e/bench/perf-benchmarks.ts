@@ -33,7 +33,7 @@ export const PERF_BENCHMARKS: readonly PerfBenchmark[] = [
   {
     name: "perf.throughput",
     target:
-      "with equal work, peaks of 1.0, 1.25 and 1.5 times CometBFT's at 4, 16 and 50 validators; at 50, twice its highest rate with a median finality under 5 s",
+      "with equal work, peaks of 1.1, 1.5 and 1.7 times CometBFT's at 4, 16 and 50 validators; with the defaults and a median finality under 5 s, 1.5 times its rate at 16, and twice at 50",
     what: "finality against the payments a second, and the peak that is sustained, beside CometBFT with the same ledger",
     ...measuring([THROUGHPUT_TRIAL]),
   },
@@ -41,7 +41,7 @@ export const PERF_BENCHMARKS: readonly PerfBenchmark[] = [
     name: "perf.overload",
     target:
       "85 % of the capacity that the client's CPU time leaves becomes final; 99 % of the admitted within 4 blocks, and all in the end; no gap above 3 s, or 6 s at 50; under 300 MB",
-    what: "4, 16 and 50 validators that are offered ten times their capacity for 60 s",
+    what: "4, 10, 16 and 50 validators that are offered ten times their capacity for 60 s",
     ...measuring([OVERLOAD_TRIAL]),
   },
   {

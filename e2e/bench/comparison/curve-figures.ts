@@ -6,7 +6,7 @@ import { type CountedPoint, isCounted, type Point } from "./point.ts";
 import { EQUAL_WORK, SETTINGS, type SettingName } from "./settings.ts";
 import { total } from "./total.ts";
 
-const QUICK_RATIO_TARGETS: Readonly<Record<number, Target>> = { 50: atLeast(2) };
+const QUICK_RATIO_TARGETS: Readonly<Record<number, Target>> = { 16: atLeast(1.5), 50: atLeast(2) };
 
 const bestRateOf = (points: readonly CountedPoint[]): number =>
   fastestOf(points)?.txPerSec ?? Number.NaN;
@@ -44,8 +44,8 @@ export function curveFiguresOf(validators: number, points: readonly Point[]): re
   const ownFailures = failures.filter(({ setting }) => SETTINGS[setting].program === "ours");
   const compared = [
     timed(
-      "rate under 5 s against CometBFT's",
-      quickRateOf(ours) / quick,
+      "rate under 5 s with the defaults, against CometBFT's",
+      quickRateOf(of("defaults")) / quick,
       QUICK_RATIO_TARGETS[validators],
     ),
     timed("gain of CometBFT's largest window", lastGainOf(of("long-pause")), undefined, "%"),

@@ -71,7 +71,9 @@ it.each([[[64, 1_024]], [[128, 256, 512]]])(
 
 describe("the figures of the curves", () => {
   const described = (points: readonly Point[]) => curveFiguresOf(50, points).map(describeFigure);
-  const ours = [64, 1_024].map(modelled("no-history", 100, 1));
+  const ours = (["no-history", "defaults"] as const).flatMap((setting) =>
+    [64, 1_024].map(modelled(setting, 100, 1)),
+  );
   const theirs = [64, 1_024].map(modelled("long-pause", 100, 4));
 
   it("compare the rates under 5 s, and name the settings of the peaks", () => {
@@ -80,7 +82,7 @@ describe("the figures of the curves", () => {
       expect.arrayContaining([
         "settings of the peak: no history, block budget of 3 s (CometBFT: pause of 1 s)",
         "best point without history, default budget: 91.1 (CometBFT: 71.9)",
-        "rate under 5 s against CometBFT's: 4",
+        "rate under 5 s with the defaults, against CometBFT's: 4",
       ]),
     );
   });
@@ -90,15 +92,15 @@ describe("the figures of the curves", () => {
     expect(described([...ours, ...slow("long-pause")])).toContain(
       "rate under 5 s with equal work: 80 (CometBFT: 8)",
     );
-    expect(described([...slow("no-history"), ...theirs])).toContain(
-      "rate under 5 s against CometBFT's: 0 (MISSED, target: at least 2)",
+    expect(described([...slow("defaults"), ...theirs])).toContain(
+      "rate under 5 s with the defaults, against CometBFT's: 0 (MISSED, target: at least 2)",
     );
   });
 
   it("miss their targets if payments were lost, or if CometBFT has no point that counts", () => {
     expect(described([...ours, failed(2_048), failed(64, "long-pause")])).toEqual(
       expect.arrayContaining([
-        "rate under 5 s against CometBFT's: not measured (MISSED, target: at least 2)",
+        "rate under 5 s with the defaults, against CometBFT's: not measured (MISSED, target: at least 2)",
         "points that do not count: 2 (MISSED, target: 0)",
         "lost payments: 3 (MISSED, target: 0)",
       ]),

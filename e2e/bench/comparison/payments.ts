@@ -112,7 +112,7 @@ export const THROUGHPUT_TRIAL: Trial = {
       what: "peak with equal work",
       ratio: {
         what: "peak against CometBFT's",
-        target: { 4: atLeast(1), 16: atLeast(1.25), 50: atLeast(1.5) },
+        target: { 4: atLeast(1.1), 16: atLeast(1.5), 50: atLeast(1.7) },
       },
     },
     paymentsMedian: { what: "median finality at the peak", unit: "s" },
@@ -131,7 +131,8 @@ export const THROUGHPUT_TRIAL: Trial = {
 
 export const OVERLOAD_TRIAL: Trial = {
   name: "overload",
-  validators: SIZES,
+  // Ten is the smallest set that relays its votes.
+  validators: [4, 10, 16, 50],
   peer: "none",
   quantities: {
     overloadOffered: { what: "calls sent, against capacity" },
@@ -147,7 +148,7 @@ export const OVERLOAD_TRIAL: Trial = {
     overloadGap: {
       what: "longest gap",
       unit: "s",
-      target: { 4: atMost(3), 16: atMost(3), 50: atMost(6) },
+      target: { 4: atMost(3), 10: atMost(3), 16: atMost(3), 50: atMost(6) },
     },
     overloadLost: { what: "lost payments", target: exactly(0), isFailureCount: true },
     overloadMemory: { what: "peak memory", unit: "MB", target: atMost(300) },

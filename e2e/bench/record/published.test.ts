@@ -59,7 +59,7 @@ const figuresOf = (name: string) =>
 function headline([benchmark, text]: [string, string]): string {
   const valueOf = (_: string, wanted: string) =>
     figuresOf(benchmark).find(({ name }) => name === wanted)?.value ?? "(not on record)";
-  return `- ${text.replaceAll(/\{(.*?)\}/g, valueOf)} (\`${benchmark}\`).`;
+  return `- ${text.replaceAll(/\{(.*?)\}/g, valueOf)}.`;
 }
 
 describe("the README", () => {
@@ -80,12 +80,9 @@ describe("the README", () => {
     expect(section).toContain(`measured on ${versionsOf(quoted)},`);
   });
 
-  it("names each quoted benchmark that misses a target", () => {
-    const [warning = ""] = /^.*\[miss a target\].*/m.exec(section) ?? [];
-    const missing = Object.keys(HEADLINES).filter((name) =>
-      figuresOf(name).some(({ isMet }) => !isMet),
-    );
-    expect(warning.match(/(?<=`)[\w.-]+(?=`)/g) ?? []).toEqual(missing);
+  it("links to the missed targets, and names no benchmark", () => {
+    expect(section).toContain("(docs/benchmarks/missed-targets.md)");
+    expect(ALL_BENCHMARKS.filter(({ name }) => readme.includes(`\`${name}\``))).toEqual([]);
   });
 
   it("has no measurement elsewhere", () => {
