@@ -31,7 +31,7 @@ function measuredWith(sender: typeof send) {
     remove: vi.fn(),
   }));
   const ours: Contender = { name: "ours", mostTxPerSec: () => 0, create };
-  const known = { points: () => [], capacity: () => undefined };
+  const known = { points: () => [], txPerSec: () => [] };
   const capacities = new Capacities({ ours, known, log: vi.fn() });
   const run = { contender: ours, validators: 4, seconds: 30, coins: undefined };
   return { capacities, run, create };
@@ -48,9 +48,7 @@ it("sweeps once, and measures the best window on a new network for each run", as
 
 it("measures our capacity once, with the defaults", async () => {
   const { capacities, run, create } = measuredWith(send);
-  const capacity = await capacities.ours(run);
-  expect(capacity.txPerSec).toBe(800);
-  expect(await capacities.ours(run)).toEqual(capacity);
+  expect([await capacities.ours(run), await capacities.ours(run)]).toEqual([800, 800]);
   expect(create).toHaveBeenCalledTimes(2);
   expect(create).not.toHaveBeenCalledWith(expect.objectContaining({ hasHistory: false }));
 });

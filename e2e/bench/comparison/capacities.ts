@@ -4,12 +4,13 @@
 import { reasonOf } from "../../../tools/programs/coded-error.ts";
 import { type Contender, chainsFor, mostPaymentsPerSec } from "./chain.ts";
 import { fastestOf, nextWindow, pointsWith } from "./curve.ts";
+import { median } from "./median.ts";
 import { OfferedLoad } from "./offered-load.ts";
 import {
-  type CountedPoint,
   type Failure,
   type LoadPlan,
   type Point,
+  type Position,
   paymentsFor,
   type Reading,
   readingOf,
@@ -54,9 +55,7 @@ export interface CapacityRun {
   readonly seconds: number;
 }
 
-/** Our peak with the defaults. */
-export interface Capacity {
-  readonly txPerSec: number;
+export interface Peak extends Reading, Position {
   /** The cores that the client kept busy meanwhile. */
   readonly clientCores: number;
 }
@@ -66,7 +65,8 @@ export interface CapacitiesOptions {
   /** What earlier runs of the same build found. */
   readonly known: {
     points(contender: Contender): readonly Point[];
-    capacity(validators: number): Capacity | undefined;
+    /** Our rates with the defaults. */
+    txPerSec(validators: number): readonly number[];
   };
   readonly log: (line: string) => void;
 }
@@ -101,7 +101,7 @@ function startCoreCount(): () => number {
 export class Capacities {
   readonly #options: CapacitiesOptions;
   readonly #points = new Map<Contender, Point[]>();
-  readonly #own = new Map<number, Capacity>();
+  readonly #ownRates = new Map<number, number>();
 
   constructor(options: CapacitiesOptions) {
     this.#options = options;
@@ -145,7 +145,7 @@ export class Capacities {
   }
 
   /** Measures the fastest point of these settings on a new network. It throws if the rate does not count. */
-  async peak(run: CapacityRun, settings: readonly SettingName[]): Promise<CountedPoint & Capacity> {
+  async peak(run: CapacityRun, settings: readonly SettingName[]): Promise<Peak> {
     const { contender, validators, seconds } = run;
     for (const setting of settings) await this.sweep(run, setting);
     const best = fastestOf(pointsWith(this.pointsOf(contender, validators), settings));
@@ -161,16 +161,16 @@ export class Capacities {
     return { ...best, ...found };
   }
 
-  /** It is measured once for each size, if none is known. */
-  async ours(run: CapacityRun): Promise<Capacity> {
+  /** Our peak with the defaults at this size. It is measured once if none is known. */
+  async ours(run: CapacityRun): Promise<number> {
     const { validators } = run;
     const { ours, known } = this.#options;
-    const { txPerSec, clientCores } =
-      known.capacity(validators) ??
-      this.#own.get(validators) ??
-      (await this.peak({ ...run, contender: ours }, ["defaults"]));
-    this.#own.set(validators, { txPerSec, clientCores });
-    return { txPerSec, clientCores };
+    if (known.txPerSec(validators).length > 0) return median(known.txPerSec(validators));
+    const txPerSec =
+      this.#ownRates.get(validators) ??
+      (await this.peak({ ...run, contender: ours }, ["defaults"])).txPerSec;
+    this.#ownRates.set(validators, txPerSec);
+    return txPerSec;
   }
 
   #allOf(contender: Contender): Point[] {

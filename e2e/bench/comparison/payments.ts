@@ -4,7 +4,7 @@
 import { availableParallelism } from "node:os";
 import { FAST_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { atLeast, atMost, below, exactly } from "../figure.ts";
-import { BLOCK_MS, type Capacity, windowCoinsFor } from "./capacities.ts";
+import { BLOCK_MS, windowCoinsFor } from "./capacities.ts";
 import { chainsFor } from "./chain.ts";
 import { type MeasuredLoad, measureLoad } from "./measured-load.ts";
 import { OfferedLoad } from "./offered-load.ts";
@@ -20,12 +20,6 @@ const PEAK_SHARE = 2 / 3;
 /** Of a run's seconds. A new process needs several seconds of load until its code is optimized and its caches are filled. */
 const WARM_UP_SHARE = 1 / 2;
 
-/** Runs that are appended to a record read the capacity from these. */
-const valuesOf = ({ txPerSec, clientCores }: Capacity): Values => ({
-  capacity: txPerSec,
-  capacityClient: clientCores,
-});
-
 async function measureThroughput(run: TrialRun): Promise<Values> {
   const shorter = { ...run, seconds: PEAK_SHARE * run.seconds };
   const peak = await run.capacities.peak(shorter, EQUAL_WORK[run.contender.name]);
@@ -39,12 +33,13 @@ async function measureThroughput(run: TrialRun): Promise<Values> {
 
 /**
  * It lasts twice as long as the other trials, and has no ramp: the start of a flood is part of it. The flooding client
- * takes CPU time from the nodes, so the capacity is lowered by the share that they lose to it.
+ * takes CPU time from the nodes, so the capacity is lowered by the share that they lose to it. A machine's speed
+ * drifts, so each run measures the capacity again.
  */
 async function measureOverload(run: TrialRun): Promise<Values> {
   const { contender, validators } = run;
   const coins = chainsFor(validators);
-  const capacity = await run.capacities.ours(run);
+  const capacity = await run.capacities.peak(run, ["defaults"]);
   const seconds = 2 * run.seconds;
   return await withChain(contender, { validators, blockMs: BLOCK_MS }, 0, async (chain) => {
     const load = new OfferedLoad(chain.rpcUrls, await chain.transactions(coins));
@@ -54,7 +49,8 @@ async function measureOverload(run: TrialRun): Promise<Values> {
     const cores = availableParallelism();
     const leftShare = Math.min(1, (cores - found.clientCores) / (cores - capacity.clientCores));
     return {
-      ...valuesOf(capacity),
+      overloadCapacity: capacity.txPerSec,
+      capacityClient: capacity.clientCores,
       overloadOffered: found.offeredPerSec / capacity.txPerSec,
       overloadClient: found.clientCores,
       overloadFinal: (100 * found.finalPerSec) / capacity.txPerSec,
@@ -82,15 +78,15 @@ function atEvenRate(run: TrialRun, txPerSec: number, pauseMs: number): Promise<M
 /** CometBFT runs with a pause of a second after each block and with ours. The better of the two counts. */
 async function measureFinality(run: TrialRun): Promise<Values> {
   const { contender, validators } = run;
-  const capacity = run.txPerSec === undefined ? await run.capacities.ours(run) : undefined;
-  const txPerSec = run.txPerSec ?? Math.round((capacity?.txPerSec ?? 0) / 2);
+  const capacity = run.txPerSec === undefined ? await run.capacities.ours(run) : 2 * run.txPerSec;
+  const txPerSec = Math.round(capacity / 2);
   const paced = await atEvenRate(run, txPerSec, BLOCK_MS);
   const hasChoice = contender.name === "cometbft" && validators <= FAST_VALIDATORS;
   const short = hasChoice ? await atEvenRate(run, txPerSec, SHORT_PAUSE_MS) : paced;
   const { finalityMs, intervalMs, peakMB } =
     short.finalityMs.p50 < paced.finalityMs.p50 ? short : paced;
   return {
-    ...(capacity && valuesOf(capacity)),
+    capacity,
     finalityRate: txPerSec,
     finalityMedian: finalityMs.p50,
     finalityTail: finalityMs.p99,
@@ -135,6 +131,7 @@ export const OVERLOAD_TRIAL: Trial = {
   validators: [4, 10, 16, 50],
   peer: "none",
   quantities: {
+    overloadCapacity: { what: "capacity" },
     overloadOffered: { what: "calls sent, against capacity" },
     capacityClient: { what: "cores of the client at capacity" },
     overloadClient: { what: "cores of the client in the flood" },

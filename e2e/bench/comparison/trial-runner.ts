@@ -99,12 +99,7 @@ export class TrialRunner {
       known: {
         points: (contender) =>
           earlierPoints.filter(({ setting }) => SETTINGS[setting].program === contender.name),
-        capacity(validators) {
-          const [txPerSec] = earlier[sampleKey("capacity", validators, "ours")] ?? [];
-          const [clientCores] = earlier[sampleKey("capacityClient", validators, "ours")] ?? [];
-          if (txPerSec === undefined || clientCores === undefined) return undefined;
-          return { txPerSec, clientCores };
-        },
+        txPerSec: (validators) => earlier[sampleKey("capacity", validators, "ours")] ?? [],
       },
       log: (line) => this.#progress.log("bench", line),
     });
