@@ -42,7 +42,7 @@ const HEADLINES = {
   "signer.cost":
     "**Finality:** a payment is final after a median of {median finality with local keys}, with four validators at half of their capacity. Keys in Vault add {finality that Vault adds}",
   "perf.throughput":
-    "**Throughput:** with the default settings, the most payments that four validators finalize in a second is {4 validators: best point with the defaults}",
+    "**Throughput:** four validators finalize up to {4 validators: peak with equal work} payments a second, if both programs do the same work. With its index of past payments, TimeCoin's best single measurement is {4 validators: best point with the defaults}",
   "stress.hundred-validators":
     "**Network size:** {validators} validators on one cluster are Ready after {apply to Ready}, and make a block every {mean time between blocks}",
   "stress.fifty":
