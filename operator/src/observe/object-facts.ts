@@ -320,6 +320,9 @@ export const restartsOf = (statefulSet: KubeObject | undefined): Restarts =>
 export const podAnnotationsOf = (statefulSet: KubeObject | undefined): JsonObject =>
   objectIn(objectIn(objectIn(statefulSet?.spec, "template"), "metadata"), "annotations");
 
+export const templateHashOf = (statefulSet: KubeObject | undefined): string =>
+  textIn(podAnnotationsOf(statefulSet), TEMPLATE_ANNOTATION);
+
 export function workloadFactsOf(statefulSet: KubeObject): WorkloadFacts {
   // A terminating StatefulSet creates no more pods, so it never counts as up to date.
   if (statefulSet.metadata.deletionTimestamp !== undefined) return { intent: "", observed: false };

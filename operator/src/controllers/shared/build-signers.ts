@@ -3,11 +3,11 @@
 import { nextKeyNumberOf } from "../../api/task-permit.ts";
 import type { BuildContext } from "../../desired/context.ts";
 import { intentOf } from "../../desired/intent-hash.ts";
-import { workloadName } from "../../desired/names.ts";
+import { signerName, workloadName } from "../../desired/names.ts";
 import { type SignerWorkload, signerWorkload } from "../../desired/signers/signer.ts";
 import type { SignerInput } from "../../desired/signers/signer-pod.ts";
 import { createsKeysInVault } from "../../desired/signers/vault-key.ts";
-import { restartsOf } from "../../observe/object-facts.ts";
+import { restartsOf, templateHashOf } from "../../observe/object-facts.ts";
 import type { LiveObjects, Observation } from "../../observe/observation.ts";
 import {
   type Facts,
@@ -38,7 +38,9 @@ export function buildSigners(
     const restarts = restartsOf(
       live.statefulSets.get(workloadName(facts.network.name, member.name)),
     );
-    const input = { member, ids: signer.ids, ...keys, restarts };
+    const stored = live.signers.get(`StatefulSet ${signerName(facts.network.name, member.name)}`);
+    const storedHash = templateHashOf(stored);
+    const input = { member, ids: signer.ids, ...keys, restarts, storedHash };
     const wanted = cache.of(context, member.name)(signerWorkload, input);
     signerWorkloads.set(member.name, wanted);
     return { ...subject, signer: comparedSigner(signer, wanted, live, cache) };

@@ -7,7 +7,7 @@ import { isHeldByTask } from "../../api/task-permit.ts";
 import type { BuildContext, GenesisFacts, OperatorSettings } from "../../desired/context.ts";
 import { type Workload, withoutPod, workloadOf } from "../../desired/desired.ts";
 import { intentOf } from "../../desired/intent-hash.ts";
-import { CONFIG_ANNOTATION, TEMPLATE_ANNOTATION } from "../../desired/labels.ts";
+import { CONFIG_ANNOTATION } from "../../desired/labels.ts";
 import { type PodInput, VOUCH_FLAG } from "../../desired/member/pod-template.ts";
 import { podName, workloadName } from "../../desired/names.ts";
 import type { SignerWorkload } from "../../desired/signers/signer.ts";
@@ -20,7 +20,7 @@ import {
   objectIn,
   podFactsOf,
   restartsOf,
-  textIn,
+  templateHashOf,
 } from "../../observe/object-facts.ts";
 import type { Observation } from "../../observe/observation.ts";
 import { type MemberFacts, usableIdentity } from "../../plan/facts.ts";
@@ -91,10 +91,11 @@ function desiredWorkloads(
     if (isRemote && signer === undefined) continue;
     const statefulSet = live.statefulSets.get(workloadName(network.name, member.name));
     const restarts = restartsOf(statefulSet);
+    const storedHash = templateHashOf(statefulSet);
     const nextKeyHash = nextKeyHashOf(subject.nextIdentity, statefulSet);
     const wanted = withTrustIfNeeded(network.name, member.name, live, (asksForTrust) => {
       const trust = trustFor(network, member, { genesis, claim, asksForTrust });
-      const input = { member, identity, nextKeyHash, trust, restarts, signer };
+      const input = { member, identity, nextKeyHash, trust, restarts, storedHash, signer };
       return options.manifests.of(context, member.name)(workloadOn, genesis, input);
     });
     const isDown =
@@ -153,8 +154,9 @@ function templateNeedingTrust(network: string, member: string, live: Live): stri
   const pod = live.pods.get(podName(network, member));
   if (pod !== undefined && pod.metadata.deletionTimestamp === undefined)
     return lacksTrust(pod) && !hasEditedImage(pod) ? podFactsOf(pod).templateHash : undefined;
-  const template = objectIn(live.statefulSets.get(workloadName(network, member))?.spec, "template");
+  const statefulSet = live.statefulSets.get(workloadName(network, member));
+  const template = objectIn(statefulSet?.spec, "template");
   const args = nodeContainerIn(objectIn(template, "spec"))?.["args"];
   if (!Array.isArray(args) || !args.includes(VOUCH_FLAG)) return undefined;
-  return textIn(objectIn(objectIn(template, "metadata"), "annotations"), TEMPLATE_ANNOTATION);
+  return templateHashOf(statefulSet);
 }

@@ -19,9 +19,10 @@ import {
   networkSelector,
   TEMPLATE_ANNOTATION,
 } from "../labels.ts";
+import { LIVENESS } from "../liveness.ts";
 import { listenHostOf } from "../member/member-config.ts";
 import { CONFIG_FOLDER } from "../member/paths.ts";
-import { CONTAINER_SECURITY, LIVENESS, podBasics } from "../member/pod-template.ts";
+import { CONTAINER_SECURITY, podBasics } from "../member/pod-template.ts";
 import { faucetKeyName, faucetName, rpcServiceName } from "../names.ts";
 import { portsOf } from "../ports.ts";
 import { resourcesBeside } from "../resources-beside.ts";

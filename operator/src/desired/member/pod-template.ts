@@ -34,6 +34,7 @@ import {
   SETTINGS_ANNOTATION,
   TEMPLATE_ANNOTATION,
 } from "../labels.ts";
+import { type Liveness, withLiveness } from "../liveness.ts";
 import {
   accountName,
   chaosSecretName,
@@ -113,6 +114,8 @@ export interface PodInput {
   readonly trust?: Trust | undefined;
   /** The restart requests that the member's StatefulSet already carries (restarts.ts). */
   readonly restarts: Restarts;
+  /** The hash of the template that the member's StatefulSet has now. */
+  readonly storedHash?: string | undefined;
   /** The annotations that name its signer and its keys there, if it uses one. */
   readonly signer?: Readonly<Record<string, string>> | undefined;
 }
@@ -131,7 +134,14 @@ export interface PodTemplate {
  * The template, with its hash as an annotation. The hash excludes `--trust`: it has done its job by the time it is
  * removed, so removing it need not replace the pod.
  */
-export function podTemplate(context: BuildContext, input: PodInput): PodTemplate {
+export const podTemplate = (context: BuildContext, input: PodInput): PodTemplate =>
+  withLiveness(EARLIER_LIVENESS, input.storedHash, (liveness) =>
+    templateWith(context, { ...input, liveness }),
+  );
+
+type TemplateInput = PodInput & { readonly liveness: Liveness };
+
+function templateWith(context: BuildContext, input: TemplateInput): PodTemplate {
   const { network } = context;
   const { member, identity, genesis, restarts, trust, nextKeyHash } = input;
   const config = configTextOf(context, member, genesis);
@@ -158,9 +168,9 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
       ? {}
       : { [NEXT_KEY_LABEL]: nextKeyHash }),
   };
-  const spec = podSpec(context, input, { flags: trustFlags(trust), liveness: LIVENESS });
-  const hashed = podSpec(context, input, { flags: [], liveness: HASHED_LIVENESS });
-  const templateHash = intentHash({ labels, annotations, spec: hashed });
+  const spec = podSpec(context, input, trustFlags(trust));
+  const later = podSpec(context, input, []);
+  const templateHash = intentHash({ labels, annotations, spec: later });
   const withHash = { ...annotations, [TEMPLATE_ANNOTATION]: templateHash };
   const keyReference = input.signer?.[REFERENCE_ANNOTATION];
   const metadata = { labels, annotations: withHash };
@@ -209,13 +219,11 @@ const NEXT_REFERENCE_SOURCE = annotationSource(NEXT_KEY_PATH, NEXT_REFERENCE_ANN
 /** The file is empty until the operator annotates the pod, and changes without a restart. */
 const ARCHIVED_SOURCE = annotationSource(ARCHIVED_HEIGHT_FILE, ARCHIVED_HEIGHT_ANNOTATION);
 
-/** The settings whose change replaces no pod. */
-interface Unhashed {
-  readonly flags: readonly string[];
-  readonly liveness: JsonObject;
-}
-
-function podSpec(context: BuildContext, input: PodInput, unhashed: Unhashed): JsonObject {
+function podSpec(
+  context: BuildContext,
+  input: TemplateInput,
+  flags: readonly string[],
+): JsonObject {
   const { member } = input;
   const { network } = context;
   const template = templateOf(network.spec, member);
@@ -225,7 +233,7 @@ function podSpec(context: BuildContext, input: PodInput, unhashed: Unhashed): Js
     ...schedulingOf(network.name, member, template),
     ...withParts(
       {
-        container: container(context, input, unhashed),
+        container: container(context, input, flags),
         volumes: memberVolumes(network, member, input.signer !== undefined),
       },
       podPartsOf(network.spec, member).parts,
@@ -235,8 +243,8 @@ function podSpec(context: BuildContext, input: PodInput, unhashed: Unhashed): Js
 
 function container(
   { network }: BuildContext,
-  input: PodInput,
-  { flags, liveness }: Unhashed,
+  input: TemplateInput,
+  flags: readonly string[],
 ): NodeContainer {
   const { member, genesis } = input;
   const pace = genesis.validators.length > FAST_VALIDATORS ? SLOW_PROBES : FAST_PROBES;
@@ -257,7 +265,7 @@ function container(
     resources: { requests, limits },
     securityContext: CONTAINER_SECURITY,
     startupProbe: probe("/startupz", pace.startup),
-    livenessProbe: probe("/livez", liveness),
+    livenessProbe: probe("/livez", { ...input.liveness }),
     readinessProbe: probe("/readyz", pace.readiness),
     volumeMounts: MEMBER_MOUNTS,
   };
@@ -268,14 +276,7 @@ const MEMBER_MOUNTS = [
   { name: "data", mountPath: DATA_FOLDER },
 ];
 
-/**
- * A container is killed after ten minutes without any response. A response that is minutes late counts, because a
- * restart takes even more CPU time from a busy machine. A port that refuses connections fails within a minute.
- */
-export const LIVENESS = { periodSeconds: 30, timeoutSeconds: 300, failureThreshold: 2 };
-
-/** The hashes of running pods cover these values, and an upgrade of the operator must replace no pod. */
-const HASHED_LIVENESS = { periodSeconds: 30, timeoutSeconds: 30, failureThreshold: 2 };
+const EARLIER_LIVENESS = { periodSeconds: 30, timeoutSeconds: 30, failureThreshold: 2 };
 
 const FAST_PROBES = {
   startup: { periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 1800 },

@@ -17,11 +17,12 @@ import {
   signerSelector,
   TEMPLATE_ANNOTATION,
 } from "../labels.ts";
+import { type Liveness, withLiveness } from "../liveness.ts";
 import { listenHostOf } from "../member/member-config.ts";
 import { templateOf } from "../member/member-template.ts";
 import { CONFIG_FOLDER, DATA_FOLDER, KEY_PATH, NEXT_KEY_PATH } from "../member/paths.ts";
 import { NODE_CONTAINER } from "../member/pod-part-rules.ts";
-import { CONTAINER_SECURITY, LIVENESS, podBasics } from "../member/pod-template.ts";
+import { CONTAINER_SECURITY, podBasics } from "../member/pod-template.ts";
 import { type Restarts, restartAnnotations } from "../member/restarts.ts";
 import { schedulingOf } from "../member/scheduling.ts";
 import { keysName, type Member, signerName, withNextKey } from "../names.ts";
@@ -51,6 +52,8 @@ export interface SignerInput {
   readonly next?: Identity | undefined;
   /** Those of its node. */
   readonly restarts: Restarts;
+  /** The hash of the template that the signer's StatefulSet has now. */
+  readonly storedHash?: string | undefined;
 }
 
 export const signerLabels = (network: string) => ({
@@ -66,7 +69,16 @@ export function signerPodLabels({ network }: BuildContext, member: Member) {
   return { ...labels, ...own, ...signerSelector(network.name, member.name) };
 }
 
-export function signerTemplate(context: BuildContext, input: SignerInput) {
+const EARLIER_LIVENESS = { periodSeconds: 30, timeoutSeconds: 10, failureThreshold: 3 };
+
+export const signerTemplate = (context: BuildContext, input: SignerInput) =>
+  withLiveness(EARLIER_LIVENESS, input.storedHash, (liveness) =>
+    templateWith(context, { ...input, liveness }),
+  );
+
+type TemplateInput = SignerInput & { readonly liveness: Liveness };
+
+function templateWith(context: BuildContext, input: TemplateInput) {
   const { network } = context;
   const { member, ids, restarts } = input;
   const labels = signerPodLabels(context, member);
@@ -76,11 +88,11 @@ export function signerTemplate(context: BuildContext, input: SignerInput) {
     [SIGNER_ID_ANNOTATION]: ids.signer,
   };
   const files = filesToMount(context, input);
-  const specWith = (liveness: JsonObject) => ({
+  const spec = {
     ...podBasics(context),
     serviceAccountName: signerName(network.name, member.name),
     ...placement(context, member),
-    containers: [{ ...container(context, input, files), livenessProbe: liveness }],
+    containers: [container(context, input, files)],
     volumes: [
       {
         name: "etc",
@@ -91,9 +103,8 @@ export function signerTemplate(context: BuildContext, input: SignerInput) {
         persistentVolumeClaim: { claimName: signerName(network.name, member.name) },
       },
     ],
-  });
-  const spec = specWith({ ...HASHED_LIVENESS, ...LIVENESS });
-  const templateHash = intentHash({ labels, annotations, spec: specWith(HASHED_LIVENESS) });
+  };
+  const templateHash = intentHash({ labels, annotations, spec });
   const metadata = { labels, annotations: { ...annotations, [TEMPLATE_ANNOTATION]: templateHash } };
   return { template: { metadata, spec }, templateHash };
 }
@@ -200,12 +211,9 @@ const probe = (path: string, periodSeconds: number, failureThreshold: number): J
   failureThreshold,
 });
 
-/** The hashes of running pods cover this probe, and an upgrade of the operator must replace no pod. */
-const HASHED_LIVENESS = probe("/healthz", 30, 3);
-
 function container(
   context: BuildContext,
-  input: SignerInput,
+  input: TemplateInput,
   files: readonly MountedFile[],
 ): JsonObject {
   const { network } = context;
@@ -224,6 +232,7 @@ function container(
     securityContext: CONTAINER_SECURITY,
     terminationMessagePolicy: "FallbackToLogsOnError",
     startupProbe: probe("/healthz", 1, 600),
+    livenessProbe: { httpGet: { path: "/healthz", port: "probes" }, ...input.liveness },
     // A drain may evict any pod that is not ready, so Vault counts only if the votes depend on it.
     readinessProbe: probe(isInSecret(input.identity) ? "/healthz" : "/readyz", 3, 3),
     volumeMounts: [

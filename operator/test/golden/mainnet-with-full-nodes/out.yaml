@@ -331,7 +331,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 970f68650eb47a005f70ccfb787d06b11b96acd6086f5c0f5d22425c65d8a63b
+    timecoin.dev/intent: 61aeaa8df7e066e0927a2c62143ed9985fa1e2cfe37202c705fea89c214f039d
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -381,7 +381,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 8830a6de6b52771768d751e8b760c6abdcd2f8fd8cd5e56964a791b162840637
+        timecoin.dev/template: cd6458ba55697774bea4e02245e4ab29131345c4e51f993fc3680b02c59eff02
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false
@@ -589,7 +589,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 5f3dedc2b2fe9ad237821ee536ed342e9874403bbc9af3d4baf4f4f19b02f06a
+    timecoin.dev/intent: ae00d8fb372bef4bc6c2e290113b4441e5b6f4c4d0cad7a1df48aab6171a71ca
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -639,7 +639,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: b595e0c0112b4677d5464234e179e4f243260cd66a64346567559492132a436a
+        timecoin.dev/template: 0ec1b12c1bff667c659500b4640220690303de87e171a83da884d863359fa998
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false
@@ -847,7 +847,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 56a1ac2a747af9741448294712614e5ba57e72213401e87c87b36a60d91cbeec
+    timecoin.dev/intent: aae1cb6d6f07c03c50f9d5c0860963f4604eb442b26f01b5cc5f699d76d1660d
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -897,7 +897,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: be150489ff97330ef9cb53f856ad1b25ce34a5f82ee7d2638563c3e66dfa6782
+        timecoin.dev/template: 66d5b667fe91592713cf62e3e9ae58f833da242e8ca73d511dc8e1d636613d9d
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false
@@ -1105,7 +1105,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: e30c2406df8874d8bf0e97752433f6576934f74a97266109c7b8a00478bb58d9
+    timecoin.dev/intent: 4c0768e0f2d7a771f14bc81ec782305c5e1f0b1b689b445e96aed722881539de
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -1155,7 +1155,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 31305daf7f7f9b449df3a069a05985d79729062486cb2ec8148af9a7f49190b1
+        timecoin.dev/template: 27a93e0f114d52f04e42cb96413808466ef68311e8eb9e9aa3331a52f9360252
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false
@@ -1362,7 +1362,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: e024e9afee70b2118153963c846147706f072867d43bfe8d678ea0e32a78cc15
+    timecoin.dev/intent: 0b6f28a94bd25f30312c9defb34a6e8e45cc1d243ced2831e9191cd3403f0520
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -1412,7 +1412,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 48af8d8601bfe8959fc0c76d333123583e9333e14d0f7f32de538e5e7c9eabfe
+        timecoin.dev/template: 4be5fe01f16c826723eed8d87afb6c40b0faaae5811d22f67e21a5243942cd17
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false
@@ -1617,7 +1617,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: f387f55eca3b3cdd4ee2d5d22c6513183827b9cc15e87888979fdc7f1334fca8
+    timecoin.dev/intent: c855afbefaa5a9662b86d7e84c3830703ad320c085a9d27b3b0542bcd548b78f
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -1667,7 +1667,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 9669dd18df320b0494257c561f24111c90d91e3f4e37e50546c49efb1be47699
+        timecoin.dev/template: d2ed4f1bfb6b507d992d5581461d544ad41aaf1ae079bf31a2e70c010aacf921
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false
@@ -1872,7 +1872,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 30b95defa8a20361567dab73962f87fc85994a3ada03eee76af55f66739110b1
+    timecoin.dev/intent: 1b7fa47da5379c34ce730d498f9fc292e5cd8147eeab68c8f577b6f19a203a4c
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -1922,7 +1922,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 4623faacee190efef9ec41cf60ea0009e5fea5ee5431375abf3f9b9b2f2b9cb9
+        timecoin.dev/template: 28f94043a00921341c9062e004d04834d5539d963fe097da6687919147961dbe
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false

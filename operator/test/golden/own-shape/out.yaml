@@ -410,7 +410,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 4223c09d060bd40d20a3a47cba7ff068b23f81a46f5ca7fb82e9cb7e3900b8a7
+    timecoin.dev/intent: 4d5374bcc8d77b8c12210ce79cf34e55cc93504785184198fdda7134ca092b29
 spec:
   replicas: 1
   serviceName: shaped-p2p
@@ -471,7 +471,7 @@ spec:
             maxTxs: 50000
         timecoin.dev/settings: a8cde00de087e0c9
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 6a40025710ea7da68d8ad0ffdf0c2c4bd95e997c35f05876d3cdc83dc94a5f84
+        timecoin.dev/template: 2da744cef0abb456ff624b9ae432802f6084a621dcf0dff65166dcfa5d9b7d52
     spec:
       serviceAccountName: shaped-node
       automountServiceAccountToken: false
@@ -703,7 +703,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 6148702e455170be8e3caa0d883da399e325672a94969b211f6e6640541a55f0
+    timecoin.dev/intent: 33a1ec49db0b599187238bfc778cd836f42989d053ce5842e2e0d0d2d957e524
 spec:
   replicas: 1
   serviceName: shaped-p2p
@@ -765,7 +765,7 @@ spec:
             maxTxs: 50000
         timecoin.dev/settings: b318a4ae59cf9bcf
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 2a06d34264812f0acada77c588d41f38a449260d896d2f2e23101b87f8dad122
+        timecoin.dev/template: 81a8277125f73df3eb64a0e038090a41493a5366b8f8d47abca44838f8acb473
     spec:
       serviceAccountName: archive
       automountServiceAccountToken: false

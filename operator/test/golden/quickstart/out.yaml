@@ -323,7 +323,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: b22e102e15a8f5f6c48cc0309c61e43fea9131eafd799e0aa54fa91b065d5508
+    timecoin.dev/intent: f9244c497cf39e9823db1e1ee44d0b6281b294de922d006f348f970e97ffec8d
 spec:
   replicas: 1
   serviceName: quickstart-p2p
@@ -373,7 +373,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 3d56b8b2fb625b3737385221bdc3e4d2854be3f0e545395c2deeda757601b10c
+        timecoin.dev/template: befc41351353fbaa48a9335dd122ae6ceaa696cbb069f889d945334284a24e15
     spec:
       serviceAccountName: quickstart-node
       automountServiceAccountToken: false
@@ -593,7 +593,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: a94905f38d9f2ddde3767c552913d851066d89aca422e13335f82a94b5a2399d
+    timecoin.dev/intent: 16ebbf957125db6d25c322d977ac89df2d4dbe18f316a667ff9ee1725ae6eee6
 spec:
   replicas: 1
   serviceName: quickstart-p2p
@@ -643,7 +643,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: d7aaf472298ac9e359c4e52785d46b8e0086c4b754532be0fd5a0a0ffd6d24fd
+        timecoin.dev/template: d1a77b15bc1410ad24117a507aa9b9d03025ef5f7715e18def402c4e5f92729a
     spec:
       serviceAccountName: quickstart-node
       automountServiceAccountToken: false
@@ -863,7 +863,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: e98516527ed357165d9c7155deb77824b929b349db7cf01a70df06f9ca3d30a1
+    timecoin.dev/intent: 8a2c6f454fe425250424dee2447403423831e15fe3ee72823f28b3a63b2f99bc
 spec:
   replicas: 1
   serviceName: quickstart-p2p
@@ -913,7 +913,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: e26864212bf6766fa4e909103155e10b5bce2d02b6b395db436f00693d647ce9
+        timecoin.dev/template: 38887c474427702578a5121d60b61f6bfbd4ec52393307bb69d7f1adc2f8f946
     spec:
       serviceAccountName: quickstart-node
       automountServiceAccountToken: false
@@ -1133,7 +1133,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: f13d811c698ab211f1129da5a05a9d3cefc08f0053a671edadf020877f42398e
+    timecoin.dev/intent: 3d9bec5c89c06fb6cac7bb2880b8222b169bc6a8769d424487d415fde7d8afb0
 spec:
   replicas: 1
   serviceName: quickstart-p2p
@@ -1183,7 +1183,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: ae16ad79481a4225c71c0bfd66d2c507b3c4e7ab596e33e66115e05e9ea03e1e
+        timecoin.dev/template: 84ed1b8988b0bd75cb5fe9d11993d9c5d884b0e09ed1de8a64c7904bbcd5fb23
     spec:
       serviceAccountName: quickstart-node
       automountServiceAccountToken: false

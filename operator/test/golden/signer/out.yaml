@@ -332,7 +332,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: efc6450f48879f01cf8cf7728ace63b585496be986c4d2f565b01ebba8a3a5b9
+    timecoin.dev/intent: ef29cee52e755637c7cc7590ec1204c0994f20534ecd78122fcd91a51af784f3
 spec:
   replicas: 1
   serviceName: demo-p2p
@@ -358,7 +358,7 @@ spec:
         timecoin.dev/public-key: "0101010101010101010101010101010101010101"
       annotations:
         timecoin.dev/signer: aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa@demo-val-0-signer.chain.svc.cluster.local.:24006
-        timecoin.dev/signer-template: 02a379672f98332216fd4560957e12d19893563933e62f942c0480c38cbc4f56
+        timecoin.dev/signer-template: a89a9c36b1f9a1c9139f31cbba6b4b25583797f7f304072a66516803609bfb6e
         timecoin.dev/key-reference: |
           {"type":"timecoin/key-reference/1","publicKey":"0101010101010101010101010101010101010101010101010101010101010101","signer":"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa@demo-val-0-signer.chain.svc.cluster.local.:24006"}
         timecoin.dev/config: |
@@ -383,7 +383,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 9ce477c18cb9094b0ad76bb8889aa8bdf9967323b586d4cc004afa45175e7a3d
+        timecoin.dev/template: bebfad5a8e007cf1cbdd70df2868a77fdf55472cd93f253b818c97213f341b59
     spec:
       serviceAccountName: demo-node
       automountServiceAccountToken: false
@@ -677,7 +677,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 761e7df90a0d49e9df9a9307f16441105fb18d0c4fb45d78ea870e7a41b95168
+    timecoin.dev/intent: ba5630d810da07db1b2bbd4cb04d7c5a8f41cea3b9ed69f46c53b91c7c53970c
 spec:
   replicas: 1
   serviceName: demo-val-0-signer
@@ -701,7 +701,7 @@ spec:
         timecoin.dev/member: val-0-signer
       annotations:
         timecoin.dev/signer-id: aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa
-        timecoin.dev/template: 02a379672f98332216fd4560957e12d19893563933e62f942c0480c38cbc4f56
+        timecoin.dev/template: a89a9c36b1f9a1c9139f31cbba6b4b25583797f7f304072a66516803609bfb6e
     spec:
       serviceAccountName: demo-val-0-signer
       automountServiceAccountToken: false
@@ -781,6 +781,13 @@ spec:
             periodSeconds: 1
             timeoutSeconds: 10
             failureThreshold: 600
+          livenessProbe:
+            httpGet:
+              path: /healthz
+              port: probes
+            periodSeconds: 30
+            timeoutSeconds: 300
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /healthz
@@ -794,13 +801,6 @@ spec:
               readOnly: true
             - name: state
               mountPath: /var/lib/timecoin
-          livenessProbe:
-            httpGet:
-              path: /healthz
-              port: probes
-            periodSeconds: 30
-            timeoutSeconds: 300
-            failureThreshold: 2
       volumes:
         - name: etc
           projected:

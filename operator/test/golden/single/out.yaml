@@ -302,7 +302,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 291bcffc37f4a87d610c2b26aba7b825fadc1091f2aaf83e9c50183042da979b
+    timecoin.dev/intent: 823c255570d928f31ad8d30b03fc0b958efedbf6bbccbe5bd9c9c531e9230932
 spec:
   replicas: 1
   serviceName: solo-p2p
@@ -349,7 +349,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 4cd170a1cdfadde89f099d24964046c36588b175f468f12a1abf19eb1f8120b4
+        timecoin.dev/template: 08c95ac3d5a9b4174cb9122b05fccb3dba5e3781cfa3dc89d7d8b076b430e997
     spec:
       serviceAccountName: solo-node
       automountServiceAccountToken: false
