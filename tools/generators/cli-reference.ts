@@ -72,7 +72,7 @@ const NO_IO = {
   timedEntry: "",
 };
 
-const INTRO = `\`time-cli\` creates keys and genesis files, sends payments, and queries a node. Private keys never leave the process, and key files are written with mode 0600. The coin values that a node reports are verified before the coins are spent. \`send --genesis FILE\` also pins the network.
+const INTRO = `\`time-cli\` creates keys and genesis files, sends payments, and queries a node. Private keys never leave the process, and key files are written with mode 0600. \`send --genesis FILE\` also pins the network.
 
 The node's URL is \`-r, --rpc-url\`, or \`TIME_RPC_URL\`, or ${DEFAULT_RPC_URL}. For a node behind a login, see [proxies](../guides/applications/proxies.md#time-cli). With \`--json\`, a result is one line of JSON on standard output, and an error is \`{"error": {"code", "message", "action"}}\` on standard error. That stream also has warnings and progress, each as one line of JSON before any error.
 `;
