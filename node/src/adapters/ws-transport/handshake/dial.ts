@@ -90,8 +90,10 @@ export function dialPeer(
     socket = beginTls(raw, context, (secured) => {
       if (settled) return;
       const key = provenKey(secured, address, identity);
+      // At once, before the listener's session tickets can arrive: the HTTP client refuses a socket with unread bytes.
       if (key.ok) upgrade({ socket: secured, raw, key: key.value, address, context }, settle);
-      else giveUp(key.code, key.reason);
+      // Our last handshake message must leave first, or the other side would blame this node for the failure.
+      else setImmediate(() => giveUp(key.code, key.reason));
     });
     socket.on("error", (error) => failed(error.message));
   });
@@ -124,9 +126,7 @@ function beginTls(
   });
   socket.once("secureConnect", () => {
     flight?.secured();
-    // Let our last handshake message leave first, or the other side would blame this node for the
-    // failure.
-    setImmediate(() => secured(socket));
+    secured(socket);
   });
   return socket;
 }
