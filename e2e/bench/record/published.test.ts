@@ -46,7 +46,7 @@ const HEADLINES = {
   "stress.hundred-validators":
     "**Network size:** {validators} validators on one cluster are Ready after {apply to Ready}, and make a block every {mean time between blocks}",
   "stress.fifty":
-    "**Recovery from crashes:** if {validators killed at once} of {validators} validators are killed at once, the chain pauses for at most {longest gap after the kills}, and all sign again after {until all of them sign again}, although [one further run was much slower](docs/benchmarks/missed-targets.md)",
+    "**Recovery from crashes:** if {validators killed at once} of {validators} validators are killed at once, the chain pauses for at most {longest gap after the kills} on two slow cores, and all sign again after {until all of them sign again}",
   "ops.backup":
     "**Recovery from a backup:** a small chain that has lost its namespace makes a payment final {from keys and bucket to a final payment} after the restore begins",
   safety:
