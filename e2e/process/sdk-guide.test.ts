@@ -272,6 +272,9 @@ it("pays once by the listings of the guides, and signs with Web Crypto", async (
   const signing = keyed.replace("{ genesisHash }", `{ faucet: "${devnet.faucetUrl}" }`);
   writeFileSync(join(project, "signer.mjs"), signing + listingOf(PAGE, "Sign elsewhere"));
   expect((await bash("node once.mjs; node once.mjs; node signer.mjs")).stdout).toMatch(/^too late/);
+  // The commands use the same idempotency key for another receiver, so they need another payer.
+  const other = devnet.accounts[1]?.key ?? expect.unreachable();
+  writeFileSync(join(project, "my.wallet"), formatKey(other));
   writeFileSync(join(project, "salaries.csv"), `${ALICE},10\n`);
   const commands = [`ALICE=${ALICE}\n`, ...blocksOf(PAGE, "Use an idempotency key")];
   await type([...commands, ...commands, ...blocksOf(PAGE, "Resume an open payment")].join(""));
