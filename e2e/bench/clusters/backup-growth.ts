@@ -4,7 +4,6 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { run } from "../../../tools/programs/run-command.ts";
 import { compiledDaemon } from "../../harness/processes/compiled-daemon.ts";
 import { allReach, type LocalNetwork, withNetwork } from "../../harness/processes/local-network.ts";
 import { Seaweed } from "../../harness/processes/seaweed.ts";
@@ -13,6 +12,7 @@ import { builtDaemon, type Daemon } from "../builds/built-daemon.ts";
 import { startOnMadeChain } from "../chain/write-chain.ts";
 import { PREVIOUS_RELEASE } from "../earlier-checkout.ts";
 import { atLeast, atMost, below, type Figure, figure, timed } from "../figure.ts";
+import { MB_PER_MIB, runMeasured } from "../jobs/cost.ts";
 import { BucketGate } from "./bucket-gate.ts";
 
 const BUCKET = "growth";
@@ -23,8 +23,6 @@ const QUORUM = 5;
 const NEW_BLOCKS = 101;
 /** Of each restore. The run with the median time counts. */
 const RUNS = 3;
-const REPORT_PEAK =
-  'data:text/javascript,process.on("exit", () => console.error("peak " + process.resourceUsage().maxRSS))';
 
 /** Of the shorter chain. `payments` is for each block. */
 export interface GrowthSize {
@@ -50,14 +48,14 @@ type Backup = (...args: readonly string[]) => Promise<Cost>;
 const backupCommand =
   ({ store, gate }: Parts, entry: string, common: readonly string[]): Backup =>
   async (...args) => {
-    const node = ["--max-old-space-size=128", `--import=${REPORT_PEAK}`, entry];
+    const node = ["--max-old-space-size=128", entry];
     const command = [...node, "backup", ...args, `--endpoint=${gate.url}`, ...common];
-    const [startedMs, passedBytes] = [performance.now(), gate.passedBytes];
+    const { passedBytes } = gate;
     const options = { env: store.credentials, timeoutMs: COMMAND_MS };
-    const { stderr } = await run(process.execPath, command, options);
+    const { ms, usage } = await runMeasured(command, options);
     return {
-      seconds: (performance.now() - startedMs) / 1_000,
-      peakMb: (Number(/^peak (\d+)$/m.exec(stderr)?.[1]) * 1_024) / 1e6,
+      seconds: ms / 1_000,
+      peakMb: usage.peakMiB * MB_PER_MIB,
       movedBytes: gate.passedBytes - passedBytes,
     };
   };

@@ -4,6 +4,7 @@ import { type RunOptions, run } from "../../../tools/programs/run-command.ts";
 import type { DaemonProcess } from "../../harness/processes/daemon-process.ts";
 
 export const WAIT_MS = 600_000;
+export const MB_PER_MIB = 1.048576;
 
 export interface Usage {
   readonly cpuMs: number;
@@ -31,7 +32,7 @@ export interface ProgramRun {
   readonly stdout: string;
 }
 
-/** Runs a compiled program that must succeed. `args` begin with its path. */
+/** Runs a compiled program that must succeed. `args` are those of Node.js: its options, if any, and then the path. */
 export async function runMeasured(
   args: readonly string[],
   options: Partial<RunOptions> = {},

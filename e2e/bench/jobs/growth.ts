@@ -3,11 +3,10 @@
 import { total } from "../comparison/total.ts";
 import { atMost, type Figure, figure, timed } from "../figure.ts";
 import { table } from "../record/page.ts";
-import type { JobRun } from "./cost.ts";
+import { type JobRun, MB_PER_MIB } from "./cost.ts";
 
 export const MAX_CPU_GROWTH = 12;
 export const MAX_PEAK_MB = 500;
-const MB_PER_MIB = 1.048576;
 
 export interface Growth {
   readonly small: JobRun;
