@@ -5,7 +5,8 @@
 // searches among the other nodes that it knows.
 //
 // A halted chain has no block above the snapshot that its nodes made at their start. So if none is offered below the
-// trusted block, one of that block itself is accepted.
+// trusted block, the node asks again, and accepts one of that block itself. That one is the second choice, because no
+// hash covers its certificate: any peer could send a false one, and make the join begin again.
 
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
@@ -66,13 +67,9 @@ export class ChoosingSnapshot implements Phase {
     const heights = this.#tools.peers
       .preferred(serving)
       .flatMap(({ offer }) => (typeof offer === "object" ? [offer.manifest.height] : []));
-    // The peers that are linked so far may be the quickest few. Only a validator's offer ends the wait early.
-    const haveAllResponded =
-      peers.every(({ offer }) => offer !== undefined) &&
-      serving.some(({ peer }) => this.#tools.peers.isValidator(peer));
     if (heights.length === 0) {
       this.#nobody(waitedMs);
-    } else if (haveAllResponded || waitedMs >= OFFERS_MS) {
+    } else if (this.#haveAllResponded(serving) || waitedMs >= OFFERS_MS) {
       const height = Math.max(...heights);
       log.info({ height, trusted: trust.height }, "joining by snapshot: proving its block");
       enter(new ProvingBlock(this.#tools, height));
@@ -100,6 +97,15 @@ export class ChoosingSnapshot implements Phase {
     end("none");
   }
 
+  /** The peers that are linked so far may be the quickest few, so a wait ends early only if one of `deciding` is a validator. */
+  #haveAllResponded(deciding: readonly JoinedPeer[]): boolean {
+    const { peers } = this.#tools;
+    return (
+      peers.all().every(({ offer }) => offer !== undefined) &&
+      deciding.some(({ peer }) => peers.isValidator(peer))
+    );
+  }
+
   /** No peer offers a snapshot. */
   #nobody(waitedMs: number): void {
     const { clock, peers, maxWaitMs = Infinity, maxSearchMs = 0 } = this.#tools;
@@ -110,7 +116,8 @@ export class ChoosingSnapshot implements Phase {
     }
     if (waitedMs >= Math.max(maxWaitMs, this.#isSearching ? maxSearchMs : 0))
       this.#refuseOutdated();
-    if (nowMs - this.#askedAtMs < ASK_AGAIN_MS) return;
+    const isEarly = !this.#hasAskedAgain && this.#haveAllResponded(peers.all());
+    if (!isEarly && nowMs - this.#askedAtMs < ASK_AGAIN_MS) return;
     this.#hasAskedAgain = true;
     this.#askedAtMs = nowMs;
     peers.forgetOffers();

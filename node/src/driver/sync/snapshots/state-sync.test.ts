@@ -150,6 +150,45 @@ describe("a node that joins", () => {
     expectRestored(world, 20);
   });
 
+  describe("on a chain that is halted at the trusted block", () => {
+    const halted = { height: 20, baseHeight: 10 };
+    const askedHeights = () =>
+      world.asked.flatMap(({ message }) =>
+        message.type === "getSnapshot" ? [message.maxHeight] : [],
+      );
+    beforeEach(() => {
+      world = new JoiningWorld(20);
+    });
+
+    it("does not idle once all peers have responded, a validator among them", () => {
+      for (const id of ["validator", "a"]) world.join(id, honest, halted);
+      world.run(1_000);
+      expectRestored(world, 20);
+    });
+
+    it("does not ask for that block's snapshot sooner because untrusted peers have no other", () => {
+      for (const id of ["a", "b"]) world.join(id, honest, halted);
+      world.run(4_900);
+      expect(askedHeights()).toEqual([19, 19]);
+    });
+
+    it("waits for a slow peer, which may have a snapshot below that block", () => {
+      world.join("slow", () => undefined, halted);
+      world.join("validator", honest, halted);
+      world.run(4_900);
+      expect(askedHeights()).toEqual([19, 19]);
+      world.run();
+      expectRestored(world, 20);
+    });
+
+    it("asks early only once", () => {
+      world = new JoiningWorld(12);
+      world.join("validator", honest, { height: 12, baseHeight: 10 });
+      world.run(4_900);
+      expect(askedHeights()).toEqual([11, 12]);
+    });
+  });
+
   it("is not sent to block 1 by a peer that has no blocks itself", () => {
     world = new JoiningWorld(12);
     world.join("fresh", honest, { height: 0, baseHeight: 1 });
