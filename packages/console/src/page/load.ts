@@ -9,6 +9,7 @@ export interface Failure {
   readonly code: string;
   readonly message: string;
   readonly action: string;
+  readonly details?: Readonly<Record<string, unknown>> | undefined;
 }
 
 /** With neither data nor a failure it is loading, and with both the data is stale. */
@@ -31,11 +32,21 @@ const GONE: Failure = {
 };
 
 export function failureOf(error: unknown): Failure {
-  const { code = "", message = String(error), action = "" } = (error ?? {}) as Partial<Failure>;
+  const {
+    code = "",
+    message = String(error),
+    action = "",
+    details,
+  } = (error ?? {}) as Partial<Failure>;
   // The SDK names the URL of the call, which has the token.
   const isOwn = message.startsWith(location.origin);
   if (isOwn && code === "RPC_UNREACHABLE") return GONE;
-  return { code, message: isOwn ? message.replace(/^\S+/, "The member") : message, action };
+  return {
+    code,
+    message: isOwn ? message.replace(/^\S+/, "The member") : message,
+    action,
+    ...(details && { details }),
+  };
 }
 
 interface Refusal {

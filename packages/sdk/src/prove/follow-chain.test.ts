@@ -8,6 +8,7 @@ import { GENESIS_HASH, walletOf } from "@timecoin/protocol/test/ledger-fixtures"
 import { HEADER } from "@timecoin/protocol/test/sample-messages";
 import { type LightBlock, PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { expect, it } from "vitest";
+import { RemoteError } from "../client/rpc-client.ts";
 import { followChain } from "./follow-chain.ts";
 
 const rules = { genesisHash: GENESIS_HASH, verify: verifySignature, latestMs: Infinity };
@@ -56,6 +57,24 @@ it("fetches each block once", async () => {
   });
   const { steps } = await followChain(node, blockAt(3), 200, rules);
   expect([heights.length, new Set(heights).size]).toEqual([steps, steps]);
+});
+
+const nodeFrom = (oldest: number) =>
+  nodeWith((height) => {
+    if (height < oldest) throw new RemoteError("RPC_NOT_FOUND", "forgotten", "");
+    return blockAt(height);
+  });
+
+it("passes blocks that the node has forgotten, if enough trusted validators signed a later one", async () => {
+  const { block } = await followChain(nodeFrom(29), blockAt(3), 200, rules);
+  expect(block).toEqual(blockAt(200));
+});
+
+it("names the missing block if too few trusted validators signed the oldest one that is shown", async () => {
+  await expect(followChain(nodeFrom(30), blockAt(3), 200, rules)).rejects.toMatchObject({
+    code: "CHAIN_UNPROVEN",
+    details: { missingHeight: 29 },
+  });
 });
 
 it("ends if the node shows the same distant block for every height", async () => {

@@ -1,5 +1,6 @@
 // Verifies the chain from a trusted block to a later one, without trusting the node. If too many validators changed in
-// between, it bisects. An earlier block is proven by following parent hashes from the trusted one.
+// between, it bisects, above the heights that the node no longer shows. An earlier block is proven by following parent
+// hashes from the trusted one.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeBlock } from "@timecoin/protocol/codec/chain";
@@ -12,7 +13,8 @@ import {
   type TrustedHeader,
 } from "@timecoin/protocol/ledger/light-client";
 import type { Block, BlockHeader, Height, LightBlock } from "@timecoin/protocol/types/chain";
-import { CodedError, invariant, orThrow } from "@timecoin/protocol/types/errors";
+import { CodedError, invariant, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
+import { isNotShown } from "../client/error-code.ts";
 import { RemoteError, type RpcClient } from "../client/rpc-client.ts";
 import { decodeShown, getBlockHex, getLightBlockHex } from "./shown-blocks.ts";
 
@@ -24,6 +26,18 @@ export async function lightBlockAt(client: RpcClient, height: Height): Promise<L
 /** The block of `height` as the node shows it; nothing of it is proven yet. */
 export async function blockAt(client: RpcClient, height: Height): Promise<Block> {
   return decodeShown(client, await getBlockHex(client, height), decodeBlock);
+}
+
+const IF_MISSING =
+  "Nodes forget the validators of blocks older than the evidence age, and may prune those blocks. Trust a newer block: `time-cli trusted-block` prints one from a node that you trust. If the trusted block is recent, try another node. Without a recent block, `time-cli verify --old-trust` continues unprotected at a node that keeps all blocks.";
+
+/** A proof needs a light block that the node does not show. Honest nodes do that too, so it disproves nothing. */
+export function missingBlockError(height: Height, what: string, cause: unknown): CodedError {
+  return new CodedError("CHAIN_UNPROVEN", `${what}: ${reasonOf(cause)}`, {
+    cause,
+    action: IF_MISSING,
+    details: { missingHeight: height },
+  });
 }
 
 /** Concurrent requests while following parent hashes. */
@@ -63,6 +77,28 @@ export interface Followed {
   readonly steps: number;
 }
 
+/**
+ * A block between two heights. A node lacks only old light blocks, so the search moves up from one that is not shown.
+ * @throws CodedError CHAIN_UNPROVEN if not even the one below `high` is shown.
+ */
+async function lightBlockBetween(
+  client: RpcClient,
+  low: Height,
+  high: Height,
+): Promise<LightBlock> {
+  const middle = Math.floor((low + high) / 2);
+  try {
+    const block = await lightBlockAt(client, middle);
+    if (block.header.height === middle) return block;
+    throw new CodedError("CHAIN_UNPROVEN", `${client.url} shows another block for ${middle}`);
+  } catch (cause) {
+    if (!isNotShown(cause)) throw cause;
+    if (middle + 1 < high) return await lightBlockBetween(client, middle, high);
+    const what = `${client.url} does not show block ${middle}, and too few trusted validators have signed block ${high}`;
+    throw missingBlockError(middle, what, cause);
+  }
+}
+
 /** @throws CodedError CHAIN_UNPROVEN if the node's chain does not extend the trusted block. */
 export async function followChain(
   client: RpcClient,
@@ -73,21 +109,15 @@ export async function followChain(
   let trusted = start;
   const last = await lightBlockAt(client, target).catch((cause: unknown) => {
     if (!(cause instanceof RemoteError)) throw cause;
-    throw new CodedError(
-      "CHAIN_UNPROVEN",
-      `${client.url} claims block ${target} and does not show it: ${cause.message}`,
-      { cause },
-    );
+    const what = `${client.url} claims block ${target} and does not show it`;
+    throw missingBlockError(target, what, cause);
   });
   /** Fetched and not yet proven, the lowest last. Each is verified once, when it is near enough. */
   const above: LightBlock[] = [];
   for (let [next, steps] = [last, 0]; ;) {
     if (isApart(trusted, next, rules)) {
       above.push(next);
-      const middle = Math.floor((trusted.header.height + next.header.height) / 2);
-      next = await lightBlockAt(client, middle);
-      if (next.header.height !== middle)
-        throw new CodedError("CHAIN_UNPROVEN", `${client.url} shows another block for ${middle}`);
+      next = await lightBlockBetween(client, trusted.header.height, next.header.height);
       continue;
     }
     const verdict = orThrow(judgeLightBlock(trusted, next, rules), `${client.url}: `);

@@ -25,9 +25,16 @@ import type {
 } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
+import { isNotShown } from "../client/error-code.ts";
 import { ask, type RpcClient } from "../client/rpc-client.ts";
 import type { PaidReference } from "../node/payment-schema.ts";
-import { blockAt, followChain, followParents, lightBlockAt } from "./follow-chain.ts";
+import {
+  blockAt,
+  followChain,
+  followParents,
+  lightBlockAt,
+  missingBlockError,
+} from "./follow-chain.ts";
 
 /** A block whose hash comes from a source other than the node. */
 export interface TrustedBlock {
@@ -116,7 +123,12 @@ function refuseOtherBlock(
 /** Where the chain is followed from. */
 async function startOf(client: RpcClient, { start, genesisHash }: Anchor): Promise<TrustedHeader> {
   if ("header" in start) return start;
-  const { header, validators, certificate } = await lightBlockAt(client, start.height);
+  const { header, validators, certificate } = await lightBlockAt(client, start.height).catch(
+    (cause: unknown) => {
+      if (!isNotShown(cause)) throw cause;
+      throw missingBlockError(start.height, `${client.url} does not show the trusted block`, cause);
+    },
+  );
   refuseOtherBlock(client, start, header);
   const refuse = (what: string) => new CodedError("TRUST_MISMATCH", `${client.url} shows ${what}`);
   if (!equalBytes(validatorsHashOf(validators), header.validatorsHash))
@@ -226,10 +238,11 @@ async function proveLater(client: RpcClient, height: Height, request: Trust): Pr
   const { anchor, oldTrust, nowMs } = request;
   if (height === 0) throw new CodedError("CLI_USAGE", `${client.url} has no block yet`);
   const start = await startOf(client, anchor);
+  if (!oldTrust) refuseOld(start, request, start.header.height);
   const latestMs = latestHeaderTime(nowMs, anchor);
   const rules = { genesisHash: anchor.genesisHash, verify: verifyPure, latestMs };
   const { block, steps } = await followChain(client, start, height, rules);
-  // Only now: a height that the node merely claims says nothing about the trusted block.
+  // The distance counts only now: a height that the node merely claims says nothing about the trusted block.
   if (!oldTrust) refuseOld(start, request, height);
   const signedBy = `${block.certificate.signatures.length} of ${block.validators.length} validators`;
   return { header: block.header, validators: block.validators, signedBy, blocksChecked: steps };

@@ -20,8 +20,11 @@ export function Proof({ open, hash, what }: Props): JSX.Element {
   );
   if (proof === undefined) {
     if (failure === undefined) return <Banner tone="busy" title="Verifying the signatures…" />;
+    // An honest member does not show the validators of old blocks either.
+    const isDisproof =
+      DISPROOFS.has(failure.code) && failure.details?.["missingHeight"] === undefined;
     return (
-      <Banner tone={DISPROOFS.has(failure.code) ? "bad" : "open"} title="Not verified.">
+      <Banner tone={isDisproof ? "bad" : "open"} title="Not verified.">
         {failure.message}
       </Banner>
     );
