@@ -88,7 +88,7 @@ const NODE: Layers = {
   faucet: ["ports", "adapters", "clients", "rpc/read-body.ts"],
   signer: ["ports", "adapters", "daemon", "driver/peers"],
   devnet: ["adapters", "backup/append-blocks.ts", "config", "daemon", "faucet"],
-  cli: ["version", "devnet", "daemon/state/state-directory.ts"],
+  cli: ["version", "devnet", "daemon/backup/prove-chain.ts", "daemon/state/state-directory.ts"],
   "timed-launcher": ["adapters", "daemon"],
   timed: ["adapters", "backup", "daemon", "devnet", "faucet", "signer"],
   "time-cli": ["version", "cli"],

@@ -27,6 +27,8 @@ interface VerifyOptions {
   readonly oldTrust: boolean;
 }
 
+const PROGRESS_MS = 10_000;
+
 const Chain = z.object({ genesisHash: z.string().regex(/^[0-9a-f]{64}$/) });
 
 /** The node's claim proves nothing, but it explains why no signature would verify. */
@@ -48,6 +50,20 @@ function trustOf(text: string): TrustedBlock {
   return { height: Number(height), hash };
 }
 
+const isBlockMissing = (error: unknown): boolean =>
+  error instanceof CodedError && "missingHeight" in error.details;
+
+/** It loads the ledger, which no other proof needs. */
+async function replayingClientOf(io: CliIo, node: RpcClient, genesis: Genesis): Promise<RpcClient> {
+  const { ReplayingClient } = await import("../replaying-client.ts");
+  let reportedAtMs = -Infinity;
+  return new ReplayingClient(node, genesis, (height, target) => {
+    if (io.monotonicMs() - reportedAtMs < PROGRESS_MS) return;
+    reportedAtMs = io.monotonicMs();
+    io.err(`rebuilding the validators of block ${target}: replaying block ${height}\n`);
+  });
+}
+
 async function verify(
   io: CliIo,
   txid: string | undefined,
@@ -67,7 +83,12 @@ async function verify(
   await refuseOtherChain(client, genesis);
   const anchor = anchorOfGenesis(genesis, trust);
   const request = { anchor, txid, receiver, own, oldTrust, nowMs: io.nowMs() };
-  show(io, command, await proveFinality(client, request));
+  const proof = await proveFinality(client, request).catch(async (error: unknown) => {
+    // Within the trust period, an honest node knows all validators that a proof needs.
+    if (!oldTrust || !isBlockMissing(error)) throw error;
+    return await proveFinality(await replayingClientOf(io, client, genesis), request);
+  });
+  show(io, command, proof);
 }
 
 export function addVerifyCommand(program: Command, io: CliIo): void {
@@ -92,7 +113,7 @@ export function addVerifyCommand(program: Command, io: CliIo): void {
     )
     .option(
       "--old-trust",
-      "accept a trusted block so old that former validators could present another chain",
+      "accept a trusted block so old that former validators could present another chain; validators that the node has forgotten are rebuilt from all earlier blocks, which is slow",
       false,
     )
     .action((txid: string | undefined, options: VerifyOptions, command: Command) =>

@@ -24,6 +24,7 @@ import type {
   CertifiedBlock,
   Height,
   LightBlock,
+  ValidatorSet,
 } from "@timecoin/protocol/types/chain";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
@@ -91,6 +92,11 @@ export class ChainProof {
 
   get nextHeight(): Height {
     return this.#last === undefined ? this.#base : this.#last.height + 1;
+  }
+
+  /** The validators of `nextHeight`, if the proof has begun with block 1. */
+  get nextValidators(): ValidatorSet {
+    return this.#before.validatorState.validators;
   }
 
   /** @throws CodedError BACKUP_UNPROVEN, RULES_UNSUPPORTED. */
