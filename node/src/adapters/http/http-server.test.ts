@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
 import { connectFrom } from "../../../test/source-address.ts";
-import { READS_PER_ACCEPT } from "./accept-pace.ts";
 import { type HttpListener, listenHttp } from "./http-server.ts";
 import { holderOf } from "./listen-errors.ts";
+import { READS_PER_ITERATION } from "./read-pace.ts";
 
 const open: HttpListener[] = [];
 afterEach(async () => {
@@ -104,8 +104,26 @@ describe("listenHttp", () => {
     await ask(fresh, "/new");
     const between = paths.lastIndexOf("/new") - paths.indexOf("/new");
     // Without the pace, each of the 20 would wait for about 100 requests.
-    expect(between).toBeLessThan(20 * (READS_PER_ACCEPT + 1) + 2 * busy.length);
+    expect(between).toBeLessThan(20 * (READS_PER_ITERATION + 1) + 2 * busy.length);
     for (const socket of [...busy, ...fresh]) socket.destroy();
+  });
+
+  it("lets the event loop turn after a few requests, however many connections have one", async () => {
+    let [inIteration, most] = [0, 0];
+    const { port } = await listen((_request, response) => {
+      if (inIteration++ === 0) setImmediate(() => (inIteration = 0));
+      most = Math.max(most, inIteration);
+      response.end();
+    }, local);
+    const sockets = await Promise.all(
+      Array.from({ length: 100 }, () => socketFrom("127.0.0.2", port)),
+    );
+    for (let round = 0; round < 3; round++) {
+      for (const socket of sockets) socket.write(REQUEST);
+      await Promise.all(sockets.map((socket) => once(socket, "data")));
+    }
+    expect(most).toBeLessThanOrEqual(2 * READS_PER_ITERATION);
+    for (const socket of sockets) socket.destroy();
   });
 
   it("accepts a body that looks like many header blocks", async () => {

@@ -11,10 +11,10 @@ import { createServer, STATUS_CODES } from "@timecoin/runtime/node-http";
 import { corsHeaders } from "@timecoin/runtime/pure/cors";
 import { Clients, MAX_HEADERS } from "../../clients/clients.ts";
 import { RETRY_MS } from "../../clients/fair-slots.ts";
-import { AcceptPace } from "./accept-pace.ts";
 import { ConnectionSlots, nameOf } from "./connection-slots.ts";
 import { listenError } from "./listen-errors.ts";
 import { OneRequestATurn } from "./one-request-a-turn.ts";
+import { ReadPace } from "./read-pace.ts";
 import { RunningTime } from "./running-time.ts";
 
 /** Serves the connections that ask for a WebSocket, and bounds them itself. */
@@ -208,9 +208,8 @@ function makeServer(handler: RequestListener, options: HttpOptions): Server {
 function oneRequestATurn(server: Server, event: "connection" | "secureConnection"): void {
   const serve = server.listeners(event) as ((connection: Duplex) => void)[];
   server.removeAllListeners(event);
-  const pace = new AcceptPace();
+  const pace = new ReadPace();
   server.on(event, (socket: Socket) => {
-    pace.accepted();
     const connection = new OneRequestATurn(socket, pace);
     for (const one of serve) one.call(server, connection);
   });

@@ -4,7 +4,7 @@
 // first, so bodies stay whole and the rest of the node runs between requests.
 
 import type { Socket } from "node:net";
-import type { AcceptPace } from "./accept-pace.ts";
+import type { ReadPace } from "./read-pace.ts";
 import { onIdle } from "./running-time.ts";
 import { SocketFront } from "./socket-front.ts";
 
@@ -16,11 +16,11 @@ export class OneRequestATurn extends SocketFront {
   /** More data follows the request that was just passed on. */
   #hasMore = false;
   #isPaused = false;
-  readonly #pace: AcceptPace | undefined;
+  readonly #pace: ReadPace | undefined;
   /** A connection has waited to be accepted, so its first chunk does not wait again. */
   #turn: "granted" | "waiting" | undefined = "granted";
 
-  constructor(socket: Socket, pace?: AcceptPace) {
+  constructor(socket: Socket, pace?: ReadPace) {
     super(socket);
     this.#pace = pace;
     this.remoteAddress = socket.remoteAddress;
