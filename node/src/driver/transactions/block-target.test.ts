@@ -51,6 +51,19 @@ describe("the block target", () => {
     expect(run(7)).toBeGreaterThan(900);
   });
 
+  it("stays low after a few large and cheap transactions, until payments have become final", () => {
+    const { run, target, clock } = chain(20, 2);
+    const startBytes = target.bytes;
+    for (let height = 101; height <= 105; height++) {
+      target.entered(height, 0);
+      clock.advance(100);
+      target.committed({ height, round: 0, txs: 1, txBytes: 64 * 1024 });
+    }
+    expect(target.bytes).toBe(startBytes + 5 * 210);
+    run(3);
+    expect(target.bytes).toBeGreaterThan(7 * startBytes);
+  });
+
   it("grows again if the fixed cost has risen above the budget", () => {
     const { run, costs, target } = chain(20, 2);
     run(3, 0);

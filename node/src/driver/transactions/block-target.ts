@@ -89,6 +89,11 @@ export class BlockTarget {
   #recent: readonly { readonly txBytes: number; readonly tookMs: number }[] = [];
   /** Of the recent heights. A node that has timed none has only its estimate. */
   #bytesPerMs = Infinity;
+  /**
+   * The first payments of a process cost several times as much as later ones, because V8 has not optimized their code
+   * yet. Other transactions do not show that, so the target begins low and grows only by each final transaction.
+   */
+  #limitBytes: number;
 
   constructor(options: BlockTargetOptions, validators: number) {
     this.#options = options;
@@ -97,6 +102,7 @@ export class BlockTarget {
     this.#estimateBytes = this.#bounded(
       (INITIAL_BYTES / validators) * Math.max(1, paceMs / LOAD_MS),
     );
+    this.#limitBytes = this.#estimateBytes;
   }
 
   /** The target, within the ledger's limits. */
@@ -138,6 +144,7 @@ export class BlockTarget {
 
   committed({ height, round, txs, txBytes }: BlockSize): void {
     if (txs > 0) this.#bytesPerTx = txBytes / txs;
+    this.#limitBytes += txs * PAYMENT_BYTES;
     // A block from catch-up was not timed here.
     if (height !== this.#entered.height || round !== this.#entered.round) return;
     const tookMs = Math.max(1, this.#options.clock.monotonicMs() - this.#entered.atMs);
@@ -169,7 +176,7 @@ export class BlockTarget {
     const countedBytes = this.#options.params.maxBlockTxs * this.#bytesPerTx;
     const bytesPerMs = Math.min(this.#estimateBytes / this.budgetMs, this.#bytesPerMs);
     const scaledBytes = this.#bounded(bytesPerMs * heightMs);
-    return Math.min(Math.max(this.#estimateBytes, scaledBytes), countedBytes);
+    return Math.min(Math.max(this.#estimateBytes, scaledBytes), countedBytes, this.#limitBytes);
   }
 
   #bounded(bytes: number): number {
