@@ -364,9 +364,9 @@ describe("the operator", () => {
   });
 
   describe.each([
-    ["testnet", "A testnet"],
-    ["production", "A production network"],
-  ])("with the example %s.yaml", (name, heading) => {
+    ["testnet", "examples/README.md", "A testnet"],
+    ["production", "start/production-checklist.md", "Create the network"],
+  ])("with the example %s.yaml", (name, page, heading) => {
     const example = readFileSync(fromRoot("docs/examples", `${name}.yaml`), "utf8");
 
     it("never sees it without an address of the reader's", async () => {
@@ -386,7 +386,7 @@ describe("the operator", () => {
       });
       await kube.run(["create", "namespace", name]);
       const printed = await followGuide({ cluster: server, namespace: name }, heading, {
-        page: "examples/README.md",
+        page,
         member: "",
         atHand: fromRoot("docs/examples"),
         variables: {
