@@ -7,7 +7,6 @@
 // - Past heights: only late votes, signs of a fork and the delay of a proposal matter. A peer that
 //   sends anything older learns our height from our status.
 
-import { faultyPower } from "@timecoin/protocol/crypto/certificate";
 import type { CertifiedBlock, Round } from "@timecoin/protocol/types/chain";
 import type { Evidence } from "@timecoin/protocol/types/evidence";
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
@@ -15,7 +14,7 @@ import type { Effect, Input } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Peer } from "../../ports.ts";
 import type { Feature, MessageOf } from "../feature.ts";
-import { allToAllMs, isLargeSet } from "../peers/all-to-all.ts";
+import { allToAllMs } from "../peers/all-to-all.ts";
 import { isRefused } from "../peers/penalties.ts";
 import { heightOf, type OfVoters, type VoterLinks } from "../peers/voter-links.ts";
 import type { SignHold } from "../safety/sign-hold.ts";
@@ -235,17 +234,9 @@ export class Gossip implements Feature<GossipType> {
     const isSoon =
       now.height === last.height &&
       now.atMs - last.atMs < allToAllMs(chain.validators, this.#options);
-    if (isSoon || reach.isLinking || this.#isCatchingUp()) return false;
+    if (isSoon || reach.isLinking) return false;
     this.#lastRebroadcast = now;
     return true;
-  }
-
-  /** Its height is decided, not stalled. A report of unheard validators would make a large set forward votes. */
-  #isCatchingUp(): boolean {
-    const { validators, head } = this.#options.chain;
-    if (!isLargeSet(validators)) return false;
-    const ahead = this.#options.peers.validators().filter(({ height }) => height > head.height + 1);
-    return ahead.length > faultyPower(validators.length);
   }
 
   #onConsensusMessage(sender: Peer, message: ConsensusMessage, frame: Uint8Array): void {

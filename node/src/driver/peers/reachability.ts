@@ -14,7 +14,7 @@ import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate"
 import type { HashHex, Height } from "@timecoin/protocol/types/chain";
 import type { Clock, DurableSigner, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import { allToAllMs, type CoreSharing, isLargeSet, quietMs } from "./all-to-all.ts";
+import { allToAllMs, type CoreSharing, quietMs } from "./all-to-all.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 
@@ -134,12 +134,6 @@ export class Reachability {
     const { validators } = this.#options.chain;
     if (this.#reported === "" || sinceMs < allToAllMs(validators, this.#options)) return;
     const unheard = this.#unheard();
-    // While validators return one by one, a report for each would cost more than the copies that it saves.
-    const mayWait =
-      isLargeSet(validators) &&
-      sinceMs < 2 * quietMs(validators, this.#options) &&
-      unheard.length > 0;
-    if (mayWait && unheard.every((key) => this.#reported.includes(toHex(key)))) return;
     if (keyOf(unheard) !== this.#reported) this.#report(unheard);
   }
 

@@ -5,7 +5,7 @@ import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 
-it("repeats no old votes and requests no pending payments, and then gets every block", () => {
+it("requests no pending payments, and then gets every block", () => {
   let starved: string | undefined;
   const network = new DriverNetwork({
     validators: 32,
@@ -28,9 +28,7 @@ it("repeats no old votes and requests no pending payments, and then gets every b
   const frames = (direction: string, type: string) =>
     late.metrics.value("p2p_messages_total", { direction, type });
   expect([late.height, frames("in", "txIds") > 0]).toEqual([1, true]);
-  expect([frames("out", "getTxs"), late.metrics.value("consensus_rebroadcasts_total")]).toEqual([
-    0, 0,
-  ]);
+  expect(frames("out", "getTxs")).toBe(0);
   starved = undefined;
   network.untilHeight(entry.height, late);
   expect(late.store.transaction(txidOf(payment.body))).toBeDefined();
