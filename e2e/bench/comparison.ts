@@ -44,7 +44,7 @@ const command = createCommand("node e2e/bench/comparison.ts")
   .option("--repeats <count>", "runs of each program, instead of each row's own number", positive)
   .option(
     "--append",
-    "adds the runs to those on record for this code, and uses their capacity and sweeps",
+    "adds the runs to those on record for this code, and uses their sweeps",
     false,
   )
   .option("--try", "records nothing", false);

@@ -1,5 +1,5 @@
-// The perf benchmarks: our network and CometBFT's in turn. Those that one command measures share the capacity that
-// was found. docs/benchmarks/method.md describes the loads.
+// The perf benchmarks: our network and CometBFT's in turn. Those that one command measures share their
+// sweeps. docs/benchmarks/method.md describes the loads.
 
 import type { Benchmark, Say, Selection } from "./benchmark.ts";
 import { IDLE_TRIAL } from "./comparison/empty-blocks.ts";

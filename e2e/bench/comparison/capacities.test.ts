@@ -31,8 +31,7 @@ function measuredWith(sender: typeof send) {
     remove: vi.fn(),
   }));
   const ours: Contender = { name: "ours", mostTxPerSec: () => 0, create };
-  const known = { points: () => [], txPerSec: () => [] };
-  const capacities = new Capacities({ ours, known, log: vi.fn() });
+  const capacities = new Capacities({ ours, knownPoints: () => [], log: vi.fn() });
   const run = { contender: ours, validators: 4, seconds: 30, coins: undefined };
   return { capacities, run, create };
 }
@@ -46,10 +45,12 @@ it("sweeps once, and measures the best window on a new network for each run", as
   expect(create).toHaveBeenLastCalledWith(expect.objectContaining({ hasHistory: false }));
 });
 
-it("measures our capacity once, with the defaults", async () => {
+it("measures our capacity once for each pair of runs, with the defaults", async () => {
   const { capacities, run, create } = measuredWith(send);
-  expect([await capacities.ours(run), await capacities.ours(run)]).toEqual([800, 800]);
+  expect([await capacities.ours(run, 0), await capacities.ours(run, 0)]).toEqual([800, 800]);
   expect(create).toHaveBeenCalledTimes(2);
+  await capacities.ours(run, 1);
+  expect(create).toHaveBeenCalledTimes(3);
   expect(create).not.toHaveBeenCalledWith(expect.objectContaining({ hasHistory: false }));
 });
 

@@ -4,7 +4,6 @@
 import { reasonOf } from "../../../tools/programs/coded-error.ts";
 import { type Contender, chainsFor, mostPaymentsPerSec } from "./chain.ts";
 import { fastestOf, nextWindow, pointsWith } from "./curve.ts";
-import { median } from "./median.ts";
 import { OfferedLoad } from "./offered-load.ts";
 import {
   type Failure,
@@ -63,11 +62,7 @@ export interface Peak extends Reading, Position {
 export interface CapacitiesOptions {
   readonly ours: Contender;
   /** What earlier runs of the same build found. */
-  readonly known: {
-    points(contender: Contender): readonly Point[];
-    /** Our rates with the defaults. */
-    txPerSec(validators: number): readonly number[];
-  };
+  readonly knownPoints: (contender: Contender) => readonly Point[];
   readonly log: (line: string) => void;
 }
 
@@ -101,7 +96,7 @@ function startCoreCount(): () => number {
 export class Capacities {
   readonly #options: CapacitiesOptions;
   readonly #points = new Map<Contender, Point[]>();
-  readonly #ownRates = new Map<number, number>();
+  readonly #ownRates = new Map<string, number>();
 
   constructor(options: CapacitiesOptions) {
     this.#options = options;
@@ -161,20 +156,18 @@ export class Capacities {
     return { ...best, ...found };
   }
 
-  /** Our peak with the defaults at this size. It is measured once if none is known. */
-  async ours(run: CapacityRun): Promise<number> {
-    const { validators } = run;
-    const { ours, known } = this.#options;
-    if (known.txPerSec(validators).length > 0) return median(known.txPerSec(validators));
+  /** Our peak with the defaults. A machine's speed drifts, so it is measured again for each pair of runs. */
+  async ours(run: CapacityRun, pair: number): Promise<number> {
+    const key = `${run.validators} ${pair}`;
     const txPerSec =
-      this.#ownRates.get(validators) ??
-      (await this.peak({ ...run, contender: ours }, ["defaults"])).txPerSec;
-    this.#ownRates.set(validators, txPerSec);
+      this.#ownRates.get(key) ??
+      (await this.peak({ ...run, contender: this.#options.ours }, ["defaults"])).txPerSec;
+    this.#ownRates.set(key, txPerSec);
     return txPerSec;
   }
 
   #allOf(contender: Contender): Point[] {
-    const points = this.#points.get(contender) ?? [...this.#options.known.points(contender)];
+    const points = this.#points.get(contender) ?? [...this.#options.knownPoints(contender)];
     this.#points.set(contender, points);
     return points;
   }

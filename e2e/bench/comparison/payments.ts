@@ -78,7 +78,8 @@ function atEvenRate(run: TrialRun, txPerSec: number, pauseMs: number): Promise<M
 /** CometBFT runs with a pause of a second after each block and with ours. The better of the two counts. */
 async function measureFinality(run: TrialRun): Promise<Values> {
   const { contender, validators } = run;
-  const capacity = run.txPerSec === undefined ? await run.capacities.ours(run) : 2 * run.txPerSec;
+  const capacity =
+    run.txPerSec === undefined ? await run.capacities.ours(run, run.pair) : 2 * run.txPerSec;
   const txPerSec = Math.round(capacity / 2);
   const paced = await atEvenRate(run, txPerSec, BLOCK_MS);
   const hasChoice = contender.name === "cometbft" && validators <= FAST_VALIDATORS;
@@ -86,7 +87,6 @@ async function measureFinality(run: TrialRun): Promise<Values> {
   const { finalityMs, intervalMs, peakMB } =
     short.finalityMs.p50 < paced.finalityMs.p50 ? short : paced;
   return {
-    capacity,
     finalityRate: txPerSec,
     finalityMedian: finalityMs.p50,
     finalityTail: finalityMs.p99,

@@ -52,7 +52,7 @@ export interface TrialRunnerOptions {
 }
 
 /** One trial at one size. */
-type Row = Omit<TrialRun, "contender"> & {
+type Row = Omit<TrialRun, "contender" | "pair"> & {
   readonly trial: Trial;
   readonly contenders: readonly Contender[];
   readonly repeats: number;
@@ -91,16 +91,13 @@ export class TrialRunner {
   readonly #capacities: Capacities;
 
   constructor(options: TrialRunnerOptions = {}) {
-    const { earlier = {}, earlierPoints = [] } = options;
+    const { earlierPoints = [] } = options;
     this.#options = options;
     this.#ours = timecoin(compiledDaemon());
     this.#capacities = new Capacities({
       ours: this.#ours,
-      known: {
-        points: (contender) =>
-          earlierPoints.filter(({ setting }) => SETTINGS[setting].program === contender.name),
-        txPerSec: (validators) => earlier[sampleKey("capacity", validators, "ours")] ?? [],
-      },
+      knownPoints: (contender) =>
+        earlierPoints.filter(({ setting }) => SETTINGS[setting].program === contender.name),
       log: (line) => this.#progress.log("bench", line),
     });
   }
@@ -188,7 +185,7 @@ export class TrialRunner {
   }
 
   async #measure(row: Row, contender: Contender, repeat: number): Promise<Values> {
-    const measure = () => row.trial.measure({ ...row, contender });
+    const measure = () => row.trial.measure({ ...row, contender, pair: repeat });
     const values = await this.#progress.step("bench", stepOf(row, contender, repeat), measure);
     const missing = Object.keys(values).filter((name) => !Number.isFinite(values[name]));
     if (missing.length > 0) {

@@ -25,6 +25,8 @@ export interface TrialRun extends CapacityRun {
   /** Transactions offered a second, instead of the trial's own rate. */
   readonly txPerSec: number | undefined;
   readonly capacities: Capacities;
+  /** The same number for the two runs that are compared. */
+  readonly pair: number;
 }
 
 /** By the name of the quantity, which is unique among all trials. */
