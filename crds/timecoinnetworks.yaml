@@ -1007,12 +1007,12 @@ spec:
                                       type: string
                                       maxLength: 8192
                               scheduling:
-                                description: Which nodes the group's pods run on
+                                description: Which workers the group's pods run on
                                 type: object
                                 properties:
                                   nodeSelector:
                                     default: {}
-                                    description: Labels that a node must have
+                                    description: Labels that a worker must have
                                     maxProperties: 32
                                     type: object
                                     additionalProperties:
@@ -1667,7 +1667,7 @@ spec:
                                                 - podAffinityTerm
                                   tolerations:
                                     default: []
-                                    description: Node taints that the pods tolerate
+                                    description: Taints of workers that the pods tolerate
                                     x-kubernetes-list-type: atomic
                                     maxItems: 32
                                     type: array
@@ -2322,12 +2322,12 @@ spec:
                                   type: string
                                   maxLength: 8192
                           scheduling:
-                            description: Which nodes the group's pods run on
+                            description: Which workers the group's pods run on
                             type: object
                             properties:
                               nodeSelector:
                                 default: {}
-                                description: Labels that a node must have
+                                description: Labels that a worker must have
                                 maxProperties: 32
                                 type: object
                                 additionalProperties:
@@ -2982,7 +2982,7 @@ spec:
                                             - podAffinityTerm
                               tolerations:
                                 default: []
-                                description: Node taints that the pods tolerate
+                                description: Taints of workers that the pods tolerate
                                 x-kubernetes-list-type: atomic
                                 maxItems: 32
                                 type: array
@@ -3326,7 +3326,7 @@ spec:
                             type: string
                             maxLength: 8192
                     scheduling:
-                      description: Which nodes the pods run on
+                      description: Which workers the pods run on
                       default:
                         nodeSelector: {}
                         tolerations: []
@@ -3337,7 +3337,7 @@ spec:
                       properties:
                         nodeSelector:
                           default: {}
-                          description: Labels that a node must have
+                          description: Labels that a worker must have
                           maxProperties: 32
                           type: object
                           additionalProperties:
@@ -3992,7 +3992,7 @@ spec:
                                       - podAffinityTerm
                         tolerations:
                           default: []
-                          description: Node taints that the pods tolerate
+                          description: Taints of workers that the pods tolerate
                           x-kubernetes-list-type: atomic
                           maxItems: 32
                           type: array

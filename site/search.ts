@@ -11,9 +11,9 @@ export interface Section {
   text: string;
 }
 
-/** The manual, and top-level pages such as the changelog. */
+/** The manual, the pages of the charts, and top-level pages such as the changelog. */
 export const isSearched = (page: string): boolean =>
-  page.startsWith("docs/") || !page.includes("/");
+  /^(docs\/|charts\/[^/]+\/[^/]+\.md$)/.test(page) || !page.includes("/");
 
 export function sectionsOf(
   md: Pick<MarkdownRenderer, "parse"> & { utils: { escapeHtml(text: string): string } },

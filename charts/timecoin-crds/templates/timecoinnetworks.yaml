@@ -1008,12 +1008,12 @@ spec:
                                       type: string
                                       maxLength: 8192
                               scheduling:
-                                description: Which nodes the group's pods run on
+                                description: Which workers the group's pods run on
                                 type: object
                                 properties:
                                   nodeSelector:
                                     default: {}
-                                    description: Labels that a node must have
+                                    description: Labels that a worker must have
                                     maxProperties: 32
                                     type: object
                                     additionalProperties:
@@ -1668,7 +1668,7 @@ spec:
                                                 - podAffinityTerm
                                   tolerations:
                                     default: []
-                                    description: Node taints that the pods tolerate
+                                    description: Taints of workers that the pods tolerate
                                     x-kubernetes-list-type: atomic
                                     maxItems: 32
                                     type: array
@@ -2323,12 +2323,12 @@ spec:
                                   type: string
                                   maxLength: 8192
                           scheduling:
-                            description: Which nodes the group's pods run on
+                            description: Which workers the group's pods run on
                             type: object
                             properties:
                               nodeSelector:
                                 default: {}
-                                description: Labels that a node must have
+                                description: Labels that a worker must have
                                 maxProperties: 32
                                 type: object
                                 additionalProperties:
@@ -2983,7 +2983,7 @@ spec:
                                             - podAffinityTerm
                               tolerations:
                                 default: []
-                                description: Node taints that the pods tolerate
+                                description: Taints of workers that the pods tolerate
                                 x-kubernetes-list-type: atomic
                                 maxItems: 32
                                 type: array
@@ -3327,7 +3327,7 @@ spec:
                             type: string
                             maxLength: 8192
                     scheduling:
-                      description: Which nodes the pods run on
+                      description: Which workers the pods run on
                       default:
                         nodeSelector: {}
                         tolerations: []
@@ -3338,7 +3338,7 @@ spec:
                       properties:
                         nodeSelector:
                           default: {}
-                          description: Labels that a node must have
+                          description: Labels that a worker must have
                           maxProperties: 32
                           type: object
                           additionalProperties:
@@ -3993,7 +3993,7 @@ spec:
                                       - podAffinityTerm
                         tolerations:
                           default: []
-                          description: Node taints that the pods tolerate
+                          description: Taints of workers that the pods tolerate
                           x-kubernetes-list-type: atomic
                           maxItems: 32
                           type: array

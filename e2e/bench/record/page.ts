@@ -24,7 +24,7 @@ function missedSection(runs: readonly RecordedRun[]): string {
   const rows = [...Map.groupBy(runs, ({ benchmark }) => benchmark)].flatMap(([name, ofName]) => {
     const missed = ofName.flatMap(({ figures }) => figures.filter(({ isMet }) => !isMet));
     const link = `[${name}](${anchorOf(name)})`;
-    return missed.length === 0 ? [] : [[link, missed.map((one) => one.name).join("; ")]];
+    return missed.length === 0 ? [] : [[link, missed.map((one) => one.name).join("<br>")]];
   });
   return [
     "## Missed targets",

@@ -103,14 +103,14 @@ const SchedulingSchema = z.object({
   nodeSelector: z
     .record(z.string(), z.string().max(63))
     .default({})
-    .describe("Labels that a node must have")
+    .describe("Labels that a worker must have")
     .meta({ maxProperties: 32 }),
   affinity: AffinitySchema.optional().describe("Affinity rules, as in a pod spec"),
   tolerations: z
     .array(TolerationSchema)
     .max(32)
     .default([])
-    .describe("Node taints that the pods tolerate")
+    .describe("Taints of workers that the pods tolerate")
     .meta(atomic),
   topologySpread: z
     .array(TopologySpreadSchema)
@@ -196,7 +196,7 @@ const StorageSchema = z.object({
 
 export const TemplateSchema = z.object({
   metadata: MetadataSchema.prefault({}).describe("Labels and annotations of each pod"),
-  scheduling: SchedulingSchema.prefault({}).describe("Which nodes the pods run on"),
+  scheduling: SchedulingSchema.prefault({}).describe("Which workers the pods run on"),
   resources: ResourcesSchema.prefault({}).describe("CPU and memory of each pod"),
   storage: StorageSchema.prefault({}).describe("The claim of each member"),
   ...ADDITION_FIELDS,
@@ -205,7 +205,7 @@ export const TemplateSchema = z.object({
 /** A group's overrides. Each section that is set replaces that whole section of spec.template. */
 export const GroupTemplateSchema = z.object({
   metadata: MetadataSchema.optional().describe("Labels and annotations of the group's pods"),
-  scheduling: SchedulingSchema.optional().describe("Which nodes the group's pods run on"),
+  scheduling: SchedulingSchema.optional().describe("Which workers the group's pods run on"),
   resources: ListedResourcesSchema.optional().describe("CPU and memory of the group's pods"),
   storage: z
     .object({

@@ -25,7 +25,7 @@ export const addApplicationOptions = (command: Command): Command =>
     )
     .option(
       "--command-timeout <duration>",
-      "how long your application may go on after the faults",
+      "seconds for which your application may continue after the faults",
       secondsOption(1, MAX_TIMEOUT_SECONDS),
       DEFAULT_TIMEOUT_SECONDS,
     )

@@ -23,7 +23,7 @@ interface WaitOptions extends Target {
 }
 
 const timeoutOption = (): Option =>
-  new Option("--timeout <duration>", "how long to wait for the network's entry")
+  new Option("--timeout <duration>", "seconds to wait for the network's entry")
     .argParser(secondsOption(0, 3_600))
     .default(120, "2m");
 

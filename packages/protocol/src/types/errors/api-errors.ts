@@ -168,7 +168,7 @@ export const API_ERRORS = {
     "Merge small coins with time-cli merge-utxos and pay again, or send smaller amounts.",
   ),
   FEE_TOO_HIGH: entry(
-    "The payment would cost more than 1 % of its amount and more than 0.1 TIME, or more than --max-fee or the RPC parameter maxfeerate allows. Or --fee is above 0.1 TIME, without --max-fee.",
+    "The fee exceeds --max-fee or the RPC parameter maxfeerate. Without --max-fee, the limit is 1 % of the amount or 0.1 TIME, whichever is more, and --fee may be at most 0.1 TIME.",
     "Check that a transaction of your own returns its change. Accept the fee with --max-fee, or with a maxfeerate of 0 for a raw transaction. Under rules version 1, paying from smaller coins costs less (list-unspent shows them).",
   ),
   VOTE_REFUSED: entry(
