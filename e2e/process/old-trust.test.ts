@@ -74,6 +74,11 @@ it("proves nothing without the flag, and asks for a newer trusted block", async 
   expect(stdout + stderr).toContain(NEWER_BLOCK);
 });
 
+it("names a node that lacks the trusted block", async () => {
+  const { stdout, stderr } = await verify("--trust", `999999:${await hashAt(BLOCKS)}`);
+  expect(stdout + stderr).toContain("is behind or on another chain");
+});
+
 it("the SDK asks for a newer trusted block, and proves an old block from it", async () => {
   const client = createRpcClient(rpcUrlOf(network.node(0).plan), { timeoutMs: WAIT_MS });
   const proveFrom = (trust: TrustedBlock | undefined, height: number, oldTrust: boolean) => {

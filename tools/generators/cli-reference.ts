@@ -55,7 +55,7 @@ timed init --config node.yaml   # once, when key and data directory are new
 timed run --config node.yaml    # from then on, at every start
 \`\`\`
 
-\`timed init\` records that the key has signed nothing under this genesis. Run it in the step that creates the key, and never at each start. A full node does not need it. [The signing rules](signing.md) explain why, and what to do if a validator started without it.
+\`timed init\` records that the key has signed nothing under this genesis. Run it in the step that creates the key, and never at each start. A full node does not need it, and neither does a validator that joins a running chain. [The signing rules](signing.md) explain why, and what to do if a validator started without it.
 `;
 
 /** I/O that does nothing, since the command tree is only read. */

@@ -175,6 +175,27 @@ describe("under older rules, a payment that loses its coin", () => {
   });
 });
 
+it("proves a result from --trust if the first validators have not signed its block", async () => {
+  node.blockSigner = NODE;
+  writeFileSync(path("genesis.json"), formatGenesis(node.genesis));
+  const { txid, height, blockhash } = await run(`${SEND} --idempotency-key a`, makingBlocks);
+  const trust = `--trust ${height}:${blockhash}`;
+  for (const command of [SEND, "find-payment @key", "cancel-payment --key @key"]) {
+    const line = `${command} --idempotency-key a --genesis @genesis.json`;
+    expect((await run(line)).error, command).toMatchObject({
+      message: expect.stringContaining("give a recent block as trust or --trust"),
+      action: expect.stringContaining("Do not pay again"),
+    });
+    expect(await run(`${line} ${trust}`), command).toMatchObject({ txid, blockhash });
+    const forked = await run(`${line} --trust ${height}:${"0".repeat(64)}`);
+    expect(forked.errorCode, command).toBe("CHAIN_UNPROVEN");
+  }
+  expect(await run(`resume-payment ${txid} --genesis @genesis.json ${trust}`)).toMatchObject({
+    status: "final",
+  });
+  expect(await run(`${SEND} ${trust}`)).toMatchObject({ errorCode: "CLI_USAGE" });
+});
+
 it("refuses an idempotency key under older rules, and names the vote", async () => {
   node.rulesVersion = 3;
   for (const line of [SEND, "cancel-payment --key @key", "find-payment @key"]) {

@@ -723,7 +723,7 @@ export interface Methods {
       completeTo: number;
     };
   };
-  /** Submits a signed transaction and returns its id. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent, or by the marker of a named payment; after that it returns TX_INPUT_MISSING or TX_PAYMENT_ID_USED. Another transaction of a final payment gets TX_PAYMENT_ID_USED. One of a pending payment replaces it if its fee is higher by the minimum fee, and otherwise gets TX_PAYMENT_PENDING. While the network is at capacity the call waits, and may fail with [RPC_BUSY](../guides/applications/own-client.md#retry-on-a-busy-network). */
+  /** Submits a signed transaction and returns its id. Until it is final, a restart of the node can lose it. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent, or by the marker of a named payment; after that it returns TX_INPUT_MISSING or TX_PAYMENT_ID_USED. Another transaction of a final payment gets TX_PAYMENT_ID_USED. One of a pending payment replaces it if its fee is higher by the minimum fee, and otherwise gets TX_PAYMENT_PENDING. While the network is at capacity the call waits, and may fail with [RPC_BUSY](../guides/applications/own-client.md#retry-on-a-busy-network). */
   sendrawtransaction: {
     params: {
       /** SSZ of the transaction as hex */

@@ -10,6 +10,7 @@ import { addressesIn } from "../wallet-store.ts";
 import { show } from "./command-tools.ts";
 import { PaymentSession, type SessionOptions } from "./payment-session.ts";
 import { idempotencyKeyOf, PAYMENTS_DIR_OPTION, paymentsDirOf } from "./send-command.ts";
+import { TRUST_OPTION } from "./trust-option.ts";
 
 /** A script that tests only for success must not take any of these for a payment. */
 const UNPAID = {
@@ -40,6 +41,7 @@ export function addFindPaymentCommand(program: Command, io: CliIo): void {
     .requiredOption("--idempotency-key <text>", "the payment's idempotency key or request id")
     .option(...PAYMENTS_DIR_OPTION)
     .option("--genesis <file>", "genesis.json: refuse any other network, and prove the result")
+    .option(...TRUST_OPTION)
     .option("--trust-node", "with --genesis, believe the node's report without a proof", false)
     .action((payer: string, options: FindOptions, command: Command) =>
       find(io, payer, options, command),

@@ -25,6 +25,7 @@ const WAIT_CALL_MS = 5_000;
 const ONLY_WITH_KEY = [
   "fee",
   "genesis",
+  "trust",
   "trustNode",
   "dryRun",
   "preview",

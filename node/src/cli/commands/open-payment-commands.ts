@@ -30,6 +30,7 @@ import {
   paymentsDirOf,
   timeoutOption,
 } from "./send-command.ts";
+import { TRUST_OPTION } from "./trust-option.ts";
 
 const PAYMENT_WORDS =
   "Give a file with the output of send --json; or the hex that send printed; or the txid, if the node has the payment";
@@ -149,6 +150,7 @@ export function addOpenPaymentCommands(program: Command, io: CliIo): void {
       `submit an open payment again, and wait until it is final or can never be. It cannot pay twice. ${PAYMENT_WORDS}`,
     )
     .option("--genesis <file>", "genesis.json: refuse any other network, and prove the result")
+    .option(...TRUST_OPTION)
     .option("--trust-node", "with --genesis, believe the node's report without a proof", false)
     .option(
       "--payments-dir <directory>",
@@ -166,6 +168,7 @@ export function addOpenPaymentCommands(program: Command, io: CliIo): void {
     .requiredOption("--key <file>", "key file, wallet file or key reference that made the payment")
     .addOption(identityOption());
   addIdempotencyOptions(addTermOptions(addPassphraseOption(cancelling)))
+    .option(...TRUST_OPTION)
     .addOption(timeoutOption())
     .action((words: string[], options: KeyOptions, command: Command) =>
       cancel(io, words, options, command),

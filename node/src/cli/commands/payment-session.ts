@@ -26,9 +26,9 @@ import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { inWords } from "../in-words.ts";
 import { clientOf, isJson, show, warn } from "./command-tools.ts";
+import { type TrustOptions, trustedBlockOf } from "./trust-option.ts";
 
-export interface SessionOptions {
-  readonly genesis?: string;
+export interface SessionOptions extends TrustOptions {
   readonly trustNode: boolean;
   /** In seconds. With 0, each step is tried once. */
   readonly timeout: number;
@@ -133,7 +133,7 @@ export class PaymentSession {
       genesisHash,
       network: addressNetworkOf((genesis ?? chain).profile),
       isNodeTrusted: options.trustNode,
-      prover: createProver(genesis, options.trustNode),
+      prover: createProver(genesis, options.trustNode, trustedBlockOf(options)),
       coins: new CoinQueue(),
       store: paymentsDir === undefined ? undefined : fileStore(paymentsDir),
       timeoutMs: timeout.totalMs,

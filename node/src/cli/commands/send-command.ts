@@ -29,6 +29,7 @@ import { refuseUnlistedCoins } from "../unlisted-coins.ts";
 import { type OpenKeyring, readKeyring, type UnlockedKey, wipeKeys } from "../wallet-store.ts";
 import { amountOf, show, warn } from "./command-tools.ts";
 import { forPeople, PaymentSession } from "./payment-session.ts";
+import { TRUST_OPTION, type TrustOptions } from "./trust-option.ts";
 
 export interface TermOptions {
   readonly fee: string;
@@ -37,7 +38,7 @@ export interface TermOptions {
   readonly trustNode: boolean;
 }
 
-export interface KeyOptions extends TermOptions, PassphraseOptions, IdentityOptions {
+export interface KeyOptions extends TermOptions, TrustOptions, PassphraseOptions, IdentityOptions {
   readonly key: string;
   readonly timeout: number;
   readonly idempotencyKey?: string | undefined;
@@ -283,6 +284,7 @@ export const addIdempotencyOptions = (command: Command): Command =>
 export function addPayOptions(command: Command, needsKey = true): Command {
   const key = new Option("--key <file>", "key file, wallet file or key reference that pays");
   return addTermOptions(addPassphraseOption(command.addOption(key.makeOptionMandatory(needsKey))))
+    .option(...TRUST_OPTION)
     .addOption(identityOption())
     .option("--no-wait", "return once the node has accepted the payment")
     .addOption(timeoutOption())

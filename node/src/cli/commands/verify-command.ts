@@ -8,16 +8,13 @@ import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { ask, type RpcClient } from "@timecoin/sdk/client/rpc-client";
-import {
-  anchorOfGenesis,
-  proveFinality,
-  type TrustedBlock,
-} from "@timecoin/sdk/prove/prove-finality";
+import { anchorOfGenesis, proveFinality } from "@timecoin/sdk/prove/prove-finality";
 import type { Command } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
 import { readGenesisFile } from "../genesis-source.ts";
 import { clientOf, show } from "./command-tools.ts";
+import { trustedBlockOf } from "./trust-option.ts";
 
 interface VerifyOptions {
   readonly genesis: string;
@@ -42,14 +39,6 @@ async function refuseOtherChain(client: RpcClient, genesis: Genesis): Promise<vo
   );
 }
 
-function trustOf(text: string): TrustedBlock {
-  const [, height, typed = ""] = /^([1-9]\d{0,14}):(.*)$/.exec(text.trim()) ?? [];
-  const hash = plainHex(typed);
-  if (height === undefined || !/^[0-9a-f]{64}$/.test(hash))
-    throw new CodedError("CLI_USAGE", `--trust ${text}: expected HEIGHT:HASH`);
-  return { height: Number(height), hash };
-}
-
 const isBlockMissing = (error: unknown): boolean =>
   error instanceof CodedError && "missingHeight" in error.details;
 
@@ -72,7 +61,7 @@ async function verify(
 ): Promise<void> {
   const client = clientOf(io, command);
   const genesis = readGenesisFile(options.genesis, io);
-  const trust = options.trust === undefined ? undefined : trustOf(options.trust);
+  const trust = trustedBlockOf(options);
   const { address, ownAddress = [], oldTrust } = options;
   if (address !== undefined && txid === undefined)
     throw new CodedError("CLI_USAGE", "--address needs the txid of a payment");

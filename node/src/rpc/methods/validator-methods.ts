@@ -166,7 +166,9 @@ function setOf(api: NodeApi, { height: at, validatorsHash }: BlockHeader): Valid
     equalBytes(validatorsHashOf(one), validatorsHash),
   );
   if (set !== undefined) return set;
-  throw notFound(`validators are known only for heights above ${oldest - 1}`);
+  throw notFound(
+    `validators are known only for heights above ${oldest - 1}; archives forget older ones too`,
+  );
 }
 
 const getCommit = defineMethod({

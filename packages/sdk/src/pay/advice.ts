@@ -8,6 +8,10 @@ const RESUBMIT =
 const RESEND =
   "Call send again with the same idempotencyKey, which waits for the same payment and cannot pay twice, or cancel({ from, idempotencyKey }). Do not pay with another key.";
 
+/** For time-cli too. */
+export const IF_UNPROVEN =
+  "Do not pay again: the payment may be final. Repeat the call with one of the changes that the message names.";
+
 const ACTIONS: Readonly<Partial<Record<ErrorCode, string>>> = {
   RPC_UNREACHABLE:
     "Check that the node runs, and the URL given to connect(). A node itself serves http://, not https://.",
@@ -48,8 +52,7 @@ function actionOf({ code, details }: CodedError): string | undefined {
   if (code === "IDEMPOTENCY_MISMATCH" && "genesisHash" in details) return undefined;
   if ("prunedBelow" in details)
     return "Do not pay again. Add an archive, which keeps all blocks, to connect(), and repeat the call.";
-  if (details["lastError"] === "CHAIN_UNPROVEN")
-    return "Do not pay again yet. Repeat the call at a node that keeps all blocks, or set trustNode if you trust this one.";
+  if (details["lastError"] === "CHAIN_UNPROVEN") return IF_UNPROVEN;
   if (details["isCancelling"] === true)
     return "Do not pay again yet. The payment is being cancelled: call cancel(), which waits for the result.";
   if (ACTIONS[code] !== RESUBMIT) return ACTIONS[code];

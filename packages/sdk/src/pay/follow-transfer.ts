@@ -13,6 +13,7 @@ import { keyHashIn } from "../draft/draft-transfer.ts";
 import { blockHashAt } from "../prove/check-block.ts";
 import { decodeShown } from "../prove/shown-blocks.ts";
 import { HashText, WholeNumber } from "../validate.ts";
+import { IF_UNPROVEN } from "./advice.ts";
 import type { FinalTransfer } from "./payment-result.ts";
 import type { PaymentRoute } from "./payment-route.ts";
 import {
@@ -139,8 +140,8 @@ export async function getTransactionState(
 /** @throws CodedError CHAIN_UNPROVEN if results are proven. */
 export function refuseUnprovable(route: PaymentRoute, claim: string): void {
   if (route.prover === undefined) return;
-  const reason = `${route.client.url} reports ${claim}, which no signature proves. If you trust that node, repeat the call with trustNode or --trust-node`;
-  throw new CodedError("CHAIN_UNPROVEN", reason);
+  const reason = `${route.client.url} reports ${claim}, which no signature proves. If that node prunes, use an archive. If you trust it, repeat the call with trustNode or --trust-node`;
+  throw new CodedError("CHAIN_UNPROVEN", reason, { action: IF_UNPROVEN });
 }
 
 /** Proves the block if the route has a prover, and makes later reads include it. @throws CodedError CHAIN_UNPROVEN */

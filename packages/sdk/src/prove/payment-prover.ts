@@ -11,6 +11,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { codeOf } from "../client/error-code.ts";
 import { isOperatingError, isPassing } from "../client/node-pool.ts";
 import type { RpcClient } from "../client/rpc-client.ts";
+import { IF_UNPROVEN } from "../pay/advice.ts";
 import type { FinalTransfer } from "../pay/payment-result.ts";
 import {
   type Anchor,
@@ -36,7 +37,7 @@ interface ProvenBlock {
 const KEPT_BLOCKS = 8;
 
 const WAYS_FORWARD =
-  "An honest node may have pruned what the proof needs. Then use an archive, give connect() a recent block as trust, or believe the node with trustNode or --trust-node";
+  "If the chain's first validators have left, give a recent block as trust or --trust. If the node prunes, use an archive. Or believe the node with trustNode or --trust-node";
 
 export class PaymentProver {
   readonly #anchor: Anchor;
@@ -60,7 +61,7 @@ export class PaymentProver {
     } catch (cause) {
       if (!isOperatingError(cause) || isPassing(cause)) throw cause;
       const reason = `${client.url} reports ${txid} as final in block ${height}, which is not proven: ${cause.message}. ${WAYS_FORWARD}`;
-      throw new CodedError("CHAIN_UNPROVEN", reason, { cause });
+      throw new CodedError("CHAIN_UNPROVEN", reason, { cause, action: IF_UNPROVEN });
     }
   }
 

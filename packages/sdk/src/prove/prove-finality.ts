@@ -24,8 +24,9 @@ import type {
   ValidatorSet,
 } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { formatDuration } from "@timecoin/runtime/pure/duration";
 import * as z from "zod";
-import { isNotShown } from "../client/error-code.ts";
+import { codeOf, isNotShown } from "../client/error-code.ts";
 import { ask, type RpcClient } from "../client/rpc-client.ts";
 import type { PaidReference } from "../node/payment-schema.ts";
 import {
@@ -147,7 +148,7 @@ function refuseOld({ header }: TrustedHeader, { anchor, nowMs }: Trust, height: 
   const blocks = Number.isFinite(most.blocks) ? ` or ${most.blocks} blocks` : "";
   throw new CodedError(
     "TRUST_OLD",
-    `the trusted block is of height ${header.height} and ${new Date(header.timestampMs).toISOString()}; ${Math.round(most.ms / 60_000)} minutes${blocks} later it proves nothing against validators that have left since`,
+    `the trusted block is of height ${header.height} and ${new Date(header.timestampMs).toISOString()}. Its trust period of ${formatDuration(most.ms)}${blocks} is over, so validators that have left could forge a proof`,
   );
 }
 
@@ -228,7 +229,11 @@ async function proveEarlier(
   trust: TrustedBlock,
   height: Height,
 ): Promise<Proof> {
-  const trusted = (await blockAt(client, trust.height)).header;
+  const { header: trusted } = await blockAt(client, trust.height).catch((cause: unknown) => {
+    if (codeOf(cause) !== "RPC_NOT_FOUND") throw cause;
+    const reason = `${client.url} lacks the trusted block ${trust.height}, so it is behind or on another chain`;
+    throw new CodedError("CHAIN_UNPROVEN", reason, { cause });
+  });
   refuseOtherBlock(client, trust, trusted);
   const header = await followParents(client, trusted, height);
   return { header, blocksChecked: trust.height - height + 1 };
