@@ -170,7 +170,10 @@ describe("under older rules, a payment that loses its coin", () => {
     commit(rivalOf(decode((await openPayment()).hex)));
     writeFileSync(path("genesis.json"), formatGenesis(node.genesis));
     const resume = "resume-payment @open.json --genesis @genesis.json --timeout 2";
-    expect(await run(resume)).toMatchObject({ status: "open" });
+    expect(await run(resume)).toMatchObject({
+      status: "open",
+      error: { action: expect.stringContaining("the same --genesis") },
+    });
     expect(await run(`${resume} --trust-node`)).toMatchObject({ status: "conflict" });
   });
 });
@@ -189,6 +192,7 @@ it("proves a result from --trust if the first validators have not signed its blo
     expect(await run(`${line} ${trust}`), command).toMatchObject({ txid, blockhash });
     const forked = await run(`${line} --trust ${height}:${"0".repeat(64)}`);
     expect(forked.errorCode, command).toBe("CHAIN_UNPROVEN");
+    expect(forked.error.message, command).toMatch(/use another node$/);
   }
   expect(await run(`resume-payment ${txid} --genesis @genesis.json ${trust}`)).toMatchObject({
     status: "final",

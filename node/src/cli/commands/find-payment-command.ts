@@ -35,7 +35,7 @@ export function addFindPaymentCommand(program: Command, io: CliIo): void {
   program
     .command("find-payment")
     .description(
-      "show whether the payment with an idempotency key is final (exit code 0), pending (7), cancelled (5) or unknown to the node (6). It needs no passphrase, and sends nothing",
+      "show whether the payment with an idempotency key is final (exit code 0), pending (7), cancelled (5) or unknown to the node (6). Errors use these codes too, so read `status` before you pay again. It needs no passphrase, and sends nothing",
     )
     .argument("<payer>", "the payer's address, or its wallet or key file")
     .requiredOption("--idempotency-key <text>", "the payment's idempotency key or request id")

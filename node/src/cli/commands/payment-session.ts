@@ -48,6 +48,8 @@ const QUIET_MS = 5_000;
 const RERUN =
   "Run the same command again: with this --idempotency-key it waits for the same payment, and cannot pay twice. Or cancel it with time-cli cancel-payment --idempotency-key. Do not pay with another key.";
 const CANCEL_AGAIN = "Do not pay again yet. Run time-cli cancel-payment again.";
+/** A command without these options would believe the node. */
+const KEEP_PROOF = "Give that command the same --genesis, and a recent block as --trust.";
 const ASK_ARCHIVE =
   "Do not pay again. Repeat the command with the --rpc-url of an archive, which keeps all blocks. Without an --idempotency-key, use time-cli resume-payment there.";
 
@@ -169,7 +171,11 @@ export class PaymentSession {
     const { cancels, idempotencyKey } = this.#options;
     const resume = `Do not pay again. To learn its result: time-cli resume-payment ${hex}`;
     const repeat = idempotencyKey === undefined ? resume : RERUN;
-    this.#io.handedOver(txid, cancels ? CANCEL_AGAIN : repeat);
+    this.#io.handedOver(txid, this.#withProof(cancels ? CANCEL_AGAIN : repeat, "\n"));
+  }
+
+  #withProof(advice: string, separator = " "): string {
+    return this.route.prover === undefined ? advice : advice + separator + KEEP_PROOF;
   }
 
   #submitted(refusal: Error | undefined): void {
@@ -255,7 +261,7 @@ export class PaymentSession {
     const { hex: _hex, ...details } = error.details;
     const resume = idempotencyKey === undefined ? error.action : RERUN;
     const again = result.isCancelled ? CANCEL_AGAIN : resume;
-    const action = "prunedBelow" in details ? ASK_ARCHIVE : again;
+    const action = this.#withProof("prunedBelow" in details ? ASK_ARCHIVE : again);
     return new CodedError(code, message + hintOf(result), { action, details });
   }
 }

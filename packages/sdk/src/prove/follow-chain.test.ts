@@ -1,39 +1,14 @@
-import { compareBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { encodeLightBlock } from "@timecoin/protocol/codec/light-block";
-import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
-import { blockHashOf, validatorsHashOf } from "@timecoin/protocol/crypto/ids";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
-import { GENESIS_HASH, walletOf } from "@timecoin/protocol/test/ledger-fixtures";
-import { HEADER } from "@timecoin/protocol/test/sample-messages";
-import { type LightBlock, PRECOMMIT } from "@timecoin/protocol/types/chain";
+import { GENESIS_HASH } from "@timecoin/protocol/test/ledger-fixtures";
+import type { LightBlock } from "@timecoin/protocol/types/chain";
 import { expect, it } from "vitest";
+import { changingBlockAt as blockAt } from "../../test/changing-chain.ts";
 import { RemoteError } from "../client/rpc-client.ts";
 import { followChain } from "./follow-chain.ts";
 
 const rules = { genesisHash: GENESIS_HASH, verify: verifySignature, latestMs: Infinity };
-
-/** Four validators, one of them new with every ten heights; `from` starts another row of keys. */
-function blockAt(height: number, from = 0): LightBlock {
-  const keysAt = (at: number) =>
-    Array.from({ length: 4 }, (_, i) => walletOf(from + Math.floor(at / 10) + i).key).sort((a, b) =>
-      compareBytes(a.publicKey, b.publicKey),
-    );
-  const setAt = (at: number) =>
-    keysAt(at).map(({ publicKey }) => ({ publicKey, nodeKey: publicKey, power: 1 }));
-  const header = {
-    ...HEADER,
-    height,
-    timestampMs: height,
-    validatorsHash: validatorsHashOf(setAt(height)),
-    nextValidatorsHash: validatorsHashOf(setAt(height + 1)),
-  };
-  const vote = { type: PRECOMMIT, height, round: 0, blockHash: blockHashOf(header) } as const;
-  const keys = keysAt(height);
-  const signatures = keys.map((key) => key.sign(voteSignBytes(GENESIS_HASH, vote)));
-  const certificate = { ...vote, signers: keys.map(() => true), signatures };
-  return { header, certificate, validators: setAt(height) };
-}
 
 const nodeWith = (at: (height: number) => LightBlock) => ({
   url: "http://node",

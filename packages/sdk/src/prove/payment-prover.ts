@@ -1,12 +1,14 @@
 // Proves the result of each payment of one client, so that no node or gateway can invent it. Payments in one block share
-// one proof, and the next block is proven from the last one. The anchor never expires here: a client that could not pay
-// after the trust period would have to believe its node instead.
+// one proof, and the next block is proven from the last one. Time alone does not end the trust in a block here: a client
+// that could not pay after the trust period would have to believe its node instead. But once the client has seen that an
+// expired block's validators have left, it proves nothing more from that block.
 
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import { blockHashOf, txidOf, validatorsHashOf } from "@timecoin/protocol/crypto/ids";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import type { TrustedHeader } from "@timecoin/protocol/ledger/light-client";
-import type { BlockHeader, Height } from "@timecoin/protocol/types/chain";
+import type { BlockHeader, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { codeOf } from "../client/error-code.ts";
 import { isOperatingError, isPassing } from "../client/node-pool.ts";
@@ -39,12 +41,28 @@ const KEPT_BLOCKS = 8;
 const WAYS_FORWARD =
   "If the chain's first validators have left, give a recent block as trust or --trust. If the node prunes, use an archive. Or believe the node with trustNode or --trust-node";
 
+/** A node that contradicts the trusted block must not be believed instead. */
+const waysForward = (cause: unknown): string =>
+  codeOf(cause) === "TRUST_MISMATCH" ||
+  (cause instanceof CodedError && "trustedHeight" in cause.details)
+    ? "Check the trusted block, or use another node"
+    : WAYS_FORWARD;
+
+/** Whether the validators of `old` that are not in `current` have enough power to forge a proof from `old`. */
+function haveLeft(old: ValidatorSet, current: ValidatorSet): boolean {
+  const keys = new Set(current.map(({ publicKey }) => toHex(publicKey)));
+  const powerOf = (set: ValidatorSet): number => set.reduce((sum, { power }) => sum + power, 0);
+  return 3 * powerOf(old.filter(({ publicKey }) => !keys.has(toHex(publicKey)))) > powerOf(old);
+}
+
 export class PaymentProver {
   readonly #anchor: Anchor;
   /** By height, in the order of their requests. */
   readonly #blocks = new Map<Height, Promise<ProvenBlock>>();
   /** The blocks that signatures have proven last, the newest first. */
   #starts: readonly TrustedHeader[] = [];
+  /** By time, because a restore repeats heights. */
+  #newest: TrustedHeader | undefined;
 
   constructor(genesis: Genesis, trust?: TrustedBlock) {
     this.#anchor = anchorOfGenesis(genesis, trust);
@@ -60,7 +78,7 @@ export class PaymentProver {
       throw new CodedError("CHAIN_UNPROVEN", "the block lacks it");
     } catch (cause) {
       if (!isOperatingError(cause) || isPassing(cause)) throw cause;
-      const reason = `${client.url} reports ${txid} as final in block ${height}, which is not proven: ${cause.message}. ${WAYS_FORWARD}`;
+      const reason = `${client.url} reports ${txid} as final in block ${height}, which is not proven: ${cause.message}. ${waysForward(cause)}`;
       throw new CodedError("CHAIN_UNPROVEN", reason, { cause, action: IF_UNPROVEN });
     }
   }
@@ -104,16 +122,30 @@ export class PaymentProver {
         nowMs: Infinity,
       });
     const last = this.#starts.find(({ header }) => header.height < height);
-    const { header, validators } = await proveFrom(last ?? this.#anchor.start).catch(
+    const { header, validators, start } = await proveFrom(last ?? this.#anchor.start).catch(
       (error: unknown) => {
         // A restore may have undone the last block.
         if (last === undefined || codeOf(error) !== "CHAIN_UNPROVEN") throw error;
         return proveFrom(this.#anchor.start);
       },
     );
-    if (validators !== undefined)
-      this.#starts = [{ header, validators }, ...this.#starts].slice(0, KEPT_BLOCKS);
+    if (validators === undefined || start === undefined) return header;
+    this.#refuseSuperseded(start, validators);
+    this.#starts = [{ header, validators }, ...this.#starts].slice(0, KEPT_BLOCKS);
+    if (header.timestampMs > (this.#newest?.header.timestampMs ?? -Infinity))
+      this.#newest = { header, validators };
     return header;
+  }
+
+  /** @param signers the validators of the block that was proven from this start. */
+  #refuseSuperseded({ header, validators }: TrustedHeader, signers: ValidatorSet): void {
+    const newest = this.#newest;
+    if (newest === undefined || !haveLeft(validators, newest.validators)) return;
+    // The newest known validators have signed it themselves, as with concurrent payments.
+    if (equalBytes(validatorsHashOf(signers), validatorsHashOf(newest.validators))) return;
+    if (newest.header.timestampMs - header.timestampMs <= this.#anchor.periodOf(header).ms) return;
+    const reason = `its proof rests on the validators of block ${header.height}, which have left since`;
+    throw new CodedError("CHAIN_UNPROVEN", reason);
   }
 }
 

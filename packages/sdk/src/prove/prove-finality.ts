@@ -218,7 +218,8 @@ function paidTo(
 
 interface Proof {
   readonly header: BlockHeader;
-  /** Both are absent if parent hashes prove the block. */
+  /** These three are absent if parent hashes prove the block. */
+  readonly start?: TrustedHeader;
   readonly validators?: ValidatorSet;
   readonly signedBy?: string;
   readonly blocksChecked: number;
@@ -232,7 +233,8 @@ async function proveEarlier(
   const { header: trusted } = await blockAt(client, trust.height).catch((cause: unknown) => {
     if (codeOf(cause) !== "RPC_NOT_FOUND") throw cause;
     const reason = `${client.url} lacks the trusted block ${trust.height}, so it is behind or on another chain`;
-    throw new CodedError("CHAIN_UNPROVEN", reason, { cause });
+    const details = { trustedHeight: trust.height };
+    throw new CodedError("CHAIN_UNPROVEN", reason, { cause, details });
   });
   refuseOtherBlock(client, trust, trusted);
   const header = await followParents(client, trusted, height);
@@ -250,7 +252,8 @@ async function proveLater(client: RpcClient, height: Height, request: Trust): Pr
   // The distance counts only now: a height that the node merely claims says nothing about the trusted block.
   if (!oldTrust) refuseOld(start, request, height);
   const signedBy = `${block.certificate.signatures.length} of ${block.validators.length} validators`;
-  return { header: block.header, validators: block.validators, signedBy, blocksChecked: steps };
+  const { header, validators } = block;
+  return { header, start, validators, signedBy, blocksChecked: steps };
 }
 
 /** @throws CodedError CHAIN_UNPROVEN, TRUST_MISMATCH, TRUST_OLD, and what the client throws. */
