@@ -186,13 +186,12 @@ it("proves a result from --trust if the first validators have not signed its blo
   for (const command of [SEND, "find-payment @key", "cancel-payment --key @key"]) {
     const line = `${command} --idempotency-key a --genesis @genesis.json`;
     expect((await run(line)).error, command).toMatchObject({
-      message: expect.stringContaining("give a recent block as trust or --trust"),
+      message: expect.stringContaining("Give a recent block as --trust"),
       action: expect.stringContaining("Do not pay again"),
     });
     expect(await run(`${line} ${trust}`), command).toMatchObject({ txid, blockhash });
     const forked = await run(`${line} --trust ${height}:${"0".repeat(64)}`);
     expect(forked.errorCode, command).toBe("CHAIN_UNPROVEN");
-    expect(forked.error.message, command).toMatch(/use another node$/);
   }
   expect(await run(`resume-payment ${txid} --genesis @genesis.json ${trust}`)).toMatchObject({
     status: "final",

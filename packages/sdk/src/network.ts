@@ -307,7 +307,7 @@ export class Network extends PayingNetwork {
     const client = this.#parts.pool.client(this.#budget(wait));
     const shown = client.call("waitfortransaction", params);
     await shown
-      .then(() => this.#prover?.prove(client, funding))
+      .then(() => this.#prover?.prove(client, funding, Date.now()))
       .catch((cause: unknown) => {
         if (!isOperatingError(cause)) throw cause;
         const reason = `the faucet has paid with ${txid}, but no node shows that (${cause.message}). It may serve another network`;

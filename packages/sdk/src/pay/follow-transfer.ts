@@ -152,7 +152,7 @@ export async function confirmFinal(
 ): Promise<FinalTransfer> {
   if (claimed.height === 0) refuseUnprovable(route, `that ${txid} is final on an earlier chain`);
   const claim = { height: claimed.height, blockhash: claimed.blockhash };
-  const proof = route.prover?.prove(route.client, { txid, ...claim });
+  const proof = route.prover?.prove(route.client, { txid, ...claim }, route.nowMs());
   const final = proof ? await unlessAborted(proof, route.signal) : claim;
   route.onFinal?.(final.height);
   return final;

@@ -6,25 +6,32 @@ import { merkleRoot } from "@timecoin/protocol/crypto/merkle";
 import { genesisHashOf } from "@timecoin/protocol/genesis";
 import { sampleGenesis } from "@timecoin/protocol/test/ledger-fixtures";
 import { BLOCK, TRANSACTION } from "@timecoin/protocol/test/sample-messages";
+import type { LightBlock } from "@timecoin/protocol/types/chain";
+import { blockVersionOf } from "@timecoin/protocol/types/rules";
 import { expect, it } from "vitest";
 import { changingBlockAt } from "../../test/changing-chain.ts";
 import { PaymentProver } from "./payment-prover.ts";
 
 const DAY_MS = 86_400_000;
-const genesis = sampleGenesis();
+const genesis = sampleGenesis(8, { rulesVersion: 2, maxEvidenceAgeMs: 15 * DAY_MS });
 const txid = toHex(txidOf(TRANSACTION.body));
 
-/** A client that trusts block 3. Every block holds the payment. */
-function proverOf(intervalMs: number) {
-  const lightAt = (height: number) =>
+/** A block a day, each with the payment. A fork's blocks differ from height 4 on. */
+function chainOf(isFork: boolean) {
+  const lightAt = (height: number): LightBlock =>
     changingBlockAt(height, 0, genesisHashOf(genesis), {
-      timestampMs: height * intervalMs,
+      timestampMs: height * DAY_MS + Number(isFork && height > 3),
+      version: blockVersionOf(2),
       txRoot: merkleRoot([witnessIdOf(TRANSACTION)]),
+      ...(height > 1 && { parentHash: hashes[height - 1] }),
     });
+  const hashes: Uint8Array[] = [];
+  for (let height = 1; height <= 30; height++) hashes[height] = blockHashOf(lightAt(height).header);
   const blockAt = (height: number) =>
     encodeBlock({ ...BLOCK, header: lightAt(height).header, transactions: [TRANSACTION] });
-  const client = {
+  return {
     url: "http://node",
+    trust: { height: 3, hash: toHex(blockHashOf(lightAt(3).header)) },
     call: async (method: string, params: unknown) => {
       const { height, block } = params as { height: number; block: number };
       return method === "getblock"
@@ -32,27 +39,27 @@ function proverOf(intervalMs: number) {
         : { hex: toHex(encodeLightBlock(lightAt(height))) };
     },
   };
-  const trust = { height: 3, hash: toHex(blockHashOf(lightAt(3).header)) };
-  const prover = new PaymentProver(genesis, trust);
-  return async (height: number) => (await prover.prove(client, { txid, height })).height;
 }
 
-it("proves nothing more from an expired block whose validators it has seen leave", async () => {
-  const prove = proverOf(DAY_MS);
-  expect([await prove(5), await prove(25)]).toEqual([5, 25]);
-  for (const height of [4, 6]) await expect(prove(height)).rejects.toThrow("which have left since");
-  expect([await prove(3), await prove(26), await prove(60)]).toEqual([3, 26, 60]);
+const [honest, fork] = [chainOf(false), chainOf(true)];
+
+/** It trusts block 3, and each block for ten days. */
+function newClient() {
+  const prover = new PaymentProver(genesis, honest.trust);
+  return async (node: typeof honest, height: number, day: number) =>
+    (await prover.prove(node, { txid, height }, day * DAY_MS)).height;
+}
+
+it("proves nothing new once it has been idle for the trust period", async () => {
+  const prove = newClient();
+  expect(await prove(honest, 5, 5)).toBe(5);
+  for (const node of [honest, fork])
+    await expect(prove(node, 8, 20)).rejects.toThrow("trust period");
 });
 
-it("proves payments out of order if the newest validators have signed them", async () => {
-  const prove = proverOf(DAY_MS);
-  expect([await prove(25), await prove(24)]).toEqual([25, 24]);
-});
-
-it.each([
-  ["only a quarter of its validators have left", DAY_MS, 15],
-  ["its trust period is not over", 1, 25],
-])("still proves from an earlier block if %s", async (_, intervalMs, newest) => {
-  const prove = proverOf(intervalMs);
-  expect([await prove(newest), await prove(5)]).toEqual([newest, 5]);
+it("follows the validators while it pays, and then proves old payments only on its own chain", async () => {
+  const prove = newClient();
+  for (const day of [12, 20, 28]) expect(await prove(honest, day, day)).toBe(day);
+  await expect(prove(fork, 6, 28)).rejects.toMatchObject({ code: "CHAIN_UNPROVEN" });
+  expect([await prove(honest, 6, 28), await prove(honest, 15, 28)]).toEqual([6, 15]);
 });

@@ -142,7 +142,12 @@ async function startOf(client: RpcClient, { start, genesisHash }: Anchor): Promi
   return { header, validators };
 }
 
-function refuseOld({ header }: TrustedHeader, { anchor, nowMs }: Trust, height: Height): void {
+/** @throws CodedError TRUST_OLD if this block is too old to prove the one at `height`. */
+export function refuseOld(
+  { header }: TrustedHeader,
+  { anchor, nowMs }: Omit<Trust, "oldTrust">,
+  height: Height,
+): void {
   const most = anchor.periodOf(header);
   if (height - header.height <= most.blocks && nowMs - header.timestampMs <= most.ms) return;
   const blocks = Number.isFinite(most.blocks) ? ` or ${most.blocks} blocks` : "";
@@ -233,8 +238,7 @@ async function proveEarlier(
   const { header: trusted } = await blockAt(client, trust.height).catch((cause: unknown) => {
     if (codeOf(cause) !== "RPC_NOT_FOUND") throw cause;
     const reason = `${client.url} lacks the trusted block ${trust.height}, so it is behind or on another chain`;
-    const details = { trustedHeight: trust.height };
-    throw new CodedError("CHAIN_UNPROVEN", reason, { cause, details });
+    throw new CodedError("CHAIN_UNPROVEN", reason, { cause });
   });
   refuseOtherBlock(client, trust, trusted);
   const header = await followParents(client, trusted, height);
