@@ -37,7 +37,7 @@ interface ProvenBlock {
 const KEPT_BLOCKS = 8;
 
 const WAYS_FORWARD =
-  "Give a recent block as --trust, or as trust to a new connect(). Take that block from another source than this node. If the node prunes, use an archive. If the proof still fails, the node may be on another chain, so use another node. Set trustNode or --trust-node only at a node that you trust";
+  "Give a recent block as --trust, or as trust to a new connect(). Take that block from a source other than this node. If the node prunes, use an archive. If the proof still fails, the node may be on another chain, so use another node. Set trustNode or --trust-node only at a node that you trust";
 
 export class PaymentProver {
   readonly #anchor: Anchor;
