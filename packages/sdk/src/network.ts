@@ -175,7 +175,7 @@ const Verify = Waiting.extend({
 );
 
 /**
- * Connects to a network. Each node is tried once, so a wrong URL fails at once.
+ * Connects to a network. Only a busy node is tried again, so a wrong URL fails at once.
  * @param urls the RPC of one or more of its nodes.
  * @throws CodedError SDK_USAGE, GENESIS_INVALID, RPC_UNREACHABLE, CLI_CHAIN_MISMATCH or NODE_BEHIND.
  */

@@ -16,7 +16,7 @@ import {
 import { type Access, checkedHeaders } from "./client/endpoint.ts";
 import { type Budget, type Chain, NodePool } from "./client/node-pool.ts";
 import { retryFor } from "./client/retry-busy.ts";
-import { ask } from "./client/rpc-client.ts";
+import { ask, repeatWhileBusy } from "./client/rpc-client.ts";
 import type { PreparedTransfer } from "./draft/send-transfer.ts";
 import type { PayingKey } from "./keys/signer.ts";
 import type { FoundPayment } from "./pay/find-payment.ts";
@@ -91,14 +91,15 @@ export const budgetOf = (timeoutMs: number, signal?: AbortSignal): Budget => ({
   signal,
 });
 
-/** Tries each node once. */
+/** Tries each node once, and all of them again if the last one asks for a later attempt. */
 export async function openPool(
   urls: string | readonly string[],
   settings: z.output<typeof Settings>,
 ): Promise<Pick<Connection, "pool" | "chain">> {
   const list = checked("the URLs of nodes", Urls, [urls].flat());
   const pool = new NodePool({ ...settings, urls: [...new Set(list)] });
-  return { pool, chain: await pool.run((node) => Promise.resolve(node.chain), budgetOf(0)) };
+  const tryAll = (): Promise<Chain> => pool.run((node) => Promise.resolve(node.chain), budgetOf(0));
+  return { pool, chain: await repeatWhileBusy(tryAll, { timeoutMs: settings.timeoutMs }) };
 }
 
 /** Returns the address without spaces, which is its only spelling. */
@@ -109,7 +110,7 @@ export function checkAddress(profile: Chain["profile"], text: string): string {
 }
 
 /**
- * Connects to a network, in order to pay. Each node is tried once, so a wrong URL fails at once.
+ * Connects to a network, in order to pay. Only a busy node is tried again, so a wrong URL fails at once.
  * @param urls the RPC of one or more of its nodes.
  * @throws CodedError SDK_USAGE, RPC_UNREACHABLE, CLI_CHAIN_MISMATCH or NODE_BEHIND.
  */

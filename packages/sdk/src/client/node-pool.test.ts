@@ -1,4 +1,5 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
+import { connect } from "../paying-network.ts";
 import { NodePool } from "./node-pool.ts";
 
 const CHAIN = {
@@ -39,4 +40,22 @@ it.each([
     pause: (delayMs) => Promise.resolve(void delaysMs.push(delayMs)),
   });
   expect([url, delaysMs.length]).toEqual([expect.stringContaining("free"), pauses]);
+});
+
+it.each([
+  ["waits for a node that responds with 429", 429, 60_000, "test", 2],
+  ["gives up on a 429 when its time is over", 429, 0, "RPC_BUSY", 1],
+  ["does not repeat another failure", 502, 60_000, "RPC_BAD_ANSWER", 1],
+])("connect() %s", async (_, status, timeoutMs, outcome, requests) => {
+  const refusal = { jsonrpc: "2.0", id: null, error: BUSY };
+  const fetch = vi
+    .fn(() => Promise.resolve(Response.json({ jsonrpc: "2.0", id: 1, result: CHAIN })))
+    .mockResolvedValueOnce(
+      Response.json(status === 429 ? refusal : {}, { status, headers: { "retry-after": "0" } }),
+    );
+  const result = await connect("http://node.invalid", { fetch, timeoutMs }).then(
+    ({ chainId }) => chainId,
+    ({ code }) => code,
+  );
+  expect([result, fetch.mock.calls.length]).toEqual([outcome, requests]);
 });
