@@ -52,7 +52,7 @@ it("drops nothing and creates nothing where no node has run", async () => {
   writeFileSync(path("other/chain/notes.txt"), "mine");
   const before = files();
   for (const name of ["empty", "missing"])
-    expect(await dropChain(options(name))).toMatch(/^nothing to drop/);
+    expect(await dropChain(options(name))).toMatch(/has no chain/);
   await expect(dropChain(options("other"))).rejects.toMatchObject({ code: "DATA_DIR_MISSING" });
   expect(files()).toEqual(before);
 });
@@ -66,7 +66,7 @@ it("sets a chain aside once if the drop is repeated", async () => {
   await restoreChain(options("data"));
   const drop = (): Promise<string> => dropChain({ ...options("data"), keepOld: true });
   expect(await drop()).toMatch(/^dropped the chain/);
-  expect(await drop()).toMatch(/^nothing to drop/);
+  expect(await drop()).toMatch(/has no chain/);
   const chains = readdirSync(path("data")).filter((name) => name.startsWith("chain"));
   expect(chains.toSorted()).toEqual(["chain", "chain.before-restore-1"]);
 });

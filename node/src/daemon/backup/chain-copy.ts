@@ -175,7 +175,7 @@ export const signStateWarning = ({ dataDir }: Pick<ChainCopyOptions, "dataDir">)
  * @throws CodedError DATA_DIR_*, NODE_HALTED, STORE_*.
  */
 export async function dropChain({ dataDir, keepOld }: ChainCopyOptions): Promise<string> {
-  const none = `nothing to drop: ${dataDir} has no chain`;
+  const none = `${dataDir} has no chain: the node will sync it from its peers`;
   refuseBackup(dataDir);
   // The folder of a node's configuration is easily mistaken for the dataDir in it.
   const names = existsSync(dataDir) ? readdirSync(dataDir) : [];

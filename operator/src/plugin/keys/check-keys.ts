@@ -115,7 +115,7 @@ export async function checkKeys(
   if (validators === undefined)
     throw new PluginError(
       "PLUGIN_USAGE",
-      `${against} has no genesis in the cluster. To check the file against a backup, pass --backup`,
+      `${against} has no genesis in the cluster. If the network is new, wait until it has one. If its genesis is lost, pass --backup to check the file against a backup`,
     );
   const checks = validators.map((validator) => checkValidator(network, validator, file.items));
   const others = items

@@ -40,7 +40,8 @@ const ACTIONS: Partial<Record<ErrorCode, string>> = {
     "Check the id, and query a caught-up node that keeps all blocks. A payment that one node does not know may be pending or final on another: do not pay again, send the same bytes.",
   RPC_TIMEOUT:
     "Do not pay again. Check it with gettransaction; if it stays pending, check getconsensusinfo.",
-  RPC_BUSY: "Send the same request again shortly, or use another node.",
+  RPC_BUSY:
+    "Send the same request again, after retryAfterMs if the error has it, or use another node.",
   RPC_STOPPING:
     "Check it with gettransaction, on another node or on this one after the restart. Do not pay again.",
   RPC_INTERNAL: "Look for the request's method in the node's log at level error.",

@@ -63,7 +63,7 @@ export const API_ERRORS = {
   ),
   RPC_BUSY: entry(
     "The network cannot finalize more payments now, so this call admitted none. Or the client or the node has reached its limit of requests in progress, of calls waiting for transactions, or of response bytes waiting to be read.",
-    "Send the same request again shortly, or use another node.",
+    "Send the same request again, after retryAfterMs if the error has it, or use another node.",
   ),
   RPC_STOPPING: entry(
     "The node is shutting down. The transaction may still become final.",
