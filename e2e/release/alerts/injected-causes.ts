@@ -78,7 +78,8 @@ async function proveBy(
     firing: named(firing),
     silent: named(silent),
     fireWithin: firing.includes("FinalitySlow") ? "60s" : "10s",
-    clearWithin: "2m",
+    // The recovery may take 2m, and its symptoms then stay in the rules' windows for up to 1m.
+    clearWithin: "3m",
     matchers: [{ name: "times", value: "short" }],
   };
   await network.prove({
