@@ -43,10 +43,10 @@ it.each([
 });
 
 it.each([
-  ["waits for a node that responds with 429", 429, 60_000, "test", 2],
-  ["gives up on a 429 when its time is over", 429, 0, "RPC_BUSY", 1],
-  ["does not repeat another failure", 502, 60_000, "RPC_BAD_ANSWER", 1],
-])("connect() %s", async (_, status, timeoutMs, outcome, requests) => {
+  ["waits for a node that responds with 429", 429, 60_000, ["test", 2]],
+  ["gives up on a 429 when its time is over", 429, 0, ["RPC_BUSY", 1]],
+  ["does not repeat another failure", 502, 60_000, ["RPC_BAD_ANSWER", 1]],
+])("connect() %s", async (_, status, timeoutMs, outcomeAndRequests) => {
   const refusal = { jsonrpc: "2.0", id: null, error: BUSY };
   const fetch = vi
     .fn(() => Promise.resolve(Response.json({ jsonrpc: "2.0", id: 1, result: CHAIN })))
@@ -57,5 +57,5 @@ it.each([
     ({ chainId }) => chainId,
     ({ code }) => code,
   );
-  expect([result, fetch.mock.calls.length]).toEqual([outcome, requests]);
+  expect([result, fetch.mock.calls.length]).toEqual(outcomeAndRequests);
 });
